@@ -1,6 +1,6 @@
-# An update waits for an instance that has failed for good. Then garbage collection removes that allocation.
+# An update meets an instance that has failed for good. Then garbage collection removes that allocation.
 name: collected-during-update
-about: The job is evaluated again, so the empty instance is filled and the update ends, also under a new leader.
+about: The update replaces the failed instance first and ends, also under a new leader.
 cluster: {servers: 3, clients: 1}
 tasks:
   web@1: {fails_to_start: 100%}
@@ -15,5 +15,6 @@ timeline:
 until: 90s
 expect:
   - {always: job web running >= 1, from: 25s}
+  - {always: job web running = 2, from: 49s}
   - {at_the_end: job web running = 2}
 require: [an allocation failed]

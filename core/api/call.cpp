@@ -302,6 +302,7 @@ std::optional<Outcome> other_client(const Call& call) {
     return failure(404, fmt::format("Unknown allocation \"{}\"", call.id));
   }
   if (node != nullptr && node->id == alloc->node_id) return std::nullopt;
+  if (state->node(alloc->node_id) == nullptr) return failure(404, "Unknown node " + alloc->node_id);
   return ToNode{alloc->node_id};
 }
 

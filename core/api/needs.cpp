@@ -1,6 +1,5 @@
 #include "core/api/needs.hpp"
 
-#include <algorithm>
 #include <concepts>
 
 #include "core/api/call.hpp"

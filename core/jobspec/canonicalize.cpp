@@ -133,7 +133,7 @@ void canonicalize_group(model::TaskGroup& group, const model::Job& job) {
     group.scaling->target = {{"Namespace", job.namespace_}, {"Job", job.id}, {"Group", group.name}};
   }
   if (!group.update) group.update = job.update;
-  if (!group.migrate && job.type == "service") group.migrate = default_migrate();
+  if (!group.migrate && job.is_service()) group.migrate = default_migrate();
   if (!group.restart_policy) group.restart_policy = default_restart(job.type);
   if (!group.reschedule_policy) group.reschedule_policy = default_reschedule(job.type);
   if (!group.ephemeral_disk) group.ephemeral_disk.emplace();
@@ -209,7 +209,7 @@ void canonicalize(model::Job& job, std::string_view region, std::string_view nam
   set_if_empty(job.node_pool, "default");
   if (job.priority == 0) job.priority = 50;
   if (job.datacenters.empty()) job.datacenters = {"*"};
-  if (!job.update && (job.type == "service" || job.type == "system")) job.update = default_update();
+  if (!job.update && (job.is_service() || job.is_system())) job.update = default_update();
   if (job.periodic) {
     set_if_empty(job.periodic->spec_type, "cron");
     set_if_empty(job.periodic->time_zone, "UTC");

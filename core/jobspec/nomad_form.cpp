@@ -201,7 +201,7 @@ model::Job in_own_form(model::Job job) {
   // Nomad stores only `max_parallel` and `stagger` from the job's `update` block. The groups store the full block.
   const model::UpdateStrategy written = job.update.value_or(model::UpdateStrategy{});
   job.update.reset();
-  if (written.max_parallel > 0 || job.type == "service" || job.type == "system") {
+  if (written.max_parallel > 0 || job.is_service() || job.is_system()) {
     job.update = default_update();
     job.update->max_parallel = written.max_parallel;
     if (written.max_parallel > 0) job.update->stagger = written.stagger;

@@ -3,14 +3,15 @@
 namespace core::jobspec {
 
 model::RestartPolicy default_restart(std::string_view job_type) {
-  const bool batch = job_type == "batch" || job_type == "sysbatch";
+  const bool batch =
+      model::job_type(job_type) == model::JobType::batch || model::job_type(job_type) == model::JobType::sysbatch;
   return {.attempts = batch ? 3 : 2, .interval = batch ? 24h : Duration(30min), .delay = 15s, .mode = "fail"};
 }
 
 std::optional<model::ReschedulePolicy> default_reschedule(std::string_view job_type) {
-  if (job_type == "service")
+  if (model::job_type(job_type) == model::JobType::service)
     return model::ReschedulePolicy{.delay = 30s, .delay_function = "exponential", .max_delay = 1h, .unlimited = true};
-  if (job_type == "batch")
+  if (model::job_type(job_type) == model::JobType::batch)
     return model::ReschedulePolicy{.attempts = 1, .interval = 24h, .delay = 5s, .delay_function = "constant"};
   return std::nullopt;
 }

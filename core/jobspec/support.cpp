@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "core/describe/compare.hpp"
 #include "core/describe/scalar.hpp"
 #include "core/jobspec/policies.hpp"
 
@@ -123,6 +122,8 @@ constexpr IgnoredField ignored_rows[] = {
 // What HashiCorp's Nomad does not support in a stored job.
 constexpr IgnoredField extension_rows[] = {
     {"Service", "only_serving", "service.only_serving"},
+    {"ServiceCheck", "failures_before_critical", "check.failures_before_critical with the nomad provider"},
+    {"ServiceCheck", "success_before_passing", "check.success_before_passing with the nomad provider"},
     {"UpdateStrategy", "start_before_stop", "update.start_before_stop"},
     {"MigrateStrategy", "start_before_stop", "migrate.start_before_stop"},
     {"Template", "max_parallel", "template.max_parallel"},
@@ -207,6 +208,7 @@ class IgnoredFinder {
     const auto before = std::pair(group_, task_);
     if (type.name == "TaskGroup") group_ = static_cast<const model::TaskGroup*>(at);
     if (type.name == "Task") task_ = static_cast<const model::Task*>(at);
+    if (type.name == "Service") service_ = static_cast<const model::Service*>(at);
     for (const IgnoredWithin& one : wanted) {
       if (one.row == nullptr)
         visit(one.field->type(), one.field->in(at), one.below);
@@ -230,6 +232,8 @@ class IgnoredFinder {
     if (field.name == "stagger")
       return static_cast<const model::UpdateStrategy*>(at)->stagger != default_update().stagger;
     if (field.name == "embedded_tmpl") return static_cast<const std::string*>(field.in(at))->contains("|serving");
+    if (field.name == "failures_before_critical" || field.name == "success_before_passing")
+      return service_->provider == "nomad";
     if (field.name == "cluster") return *static_cast<const std::string*>(field.in(at)) != "default";
     return true;
   }
@@ -241,6 +245,7 @@ class IgnoredFinder {
 
   const model::TaskGroup* group_ = nullptr;
   const model::Task* task_ = nullptr;
+  const model::Service* service_ = nullptr;
   std::vector<Found> found_;
 };
 
@@ -255,7 +260,7 @@ std::string refused_here(const model::Job& job) {
 }
 
 std::string count_warning(const model::Job& job, const model::TaskGroup& group) {
-  if (job.type != "sysbatch" || group.count.value_or(1) <= 1) return {};
+  if (!job.is_sysbatch() || group.count.value_or(1) <= 1) return {};
   return fmt::format("count = {} has no effect: a sysbatch group runs once on each node (group \"{}\")", *group.count,
                      group.name);
 }

@@ -45,7 +45,7 @@ void check_type(const model::Job& job, const ValidateLimits& limits, Errors& out
 
 void check_placement(const model::Job& job, Errors& out) {
   checks::constraints(job.constraints, false, out);
-  if (job.type == "system") {
+  if (job.is_system()) {
     if (!job.affinities.empty()) out.emplace_back("System jobs may not have an affinity block");
     if (!job.spreads.empty()) out.emplace_back("System jobs may not have a spread block");
     return;
@@ -64,7 +64,7 @@ void check_groups(const model::Job& job, Errors& out) {
       out.push_back(fmt::format("Job task group {} missing name", i + 1));
     else if (!fresh)
       out.push_back(fmt::format("Job task group {} redefines '{}' from group {}", i + 1, group.name, first->second));
-    if (job.type == "system" && group.count.value_or(1) > 1)
+    if (job.is_system() && group.count.value_or(1) > 1)
       out.push_back(fmt::format("Job task group {} has count {}. Count cannot exceed 1 with system scheduler",
                                 group.name, *group.count));
     Errors inner;
@@ -83,7 +83,7 @@ void check_count(const model::Job& job, const ValidateLimits& limits, Errors& ou
 }
 
 void check_launching(const model::Job& job, const ValidateLimits& limits, Errors& out) {
-  const bool batch = job.type == "batch" || job.type == "sysbatch";
+  const bool batch = job.runs_to_completion();
   if (job.periodic) {
     if (!batch) out.emplace_back("Periodic can only be used with \"batch\" or \"sysbatch\" scheduler");
     checks::periodic(*job.periodic, limits.time_zones, out);
@@ -146,7 +146,7 @@ Validation validate(const model::Job& job, const ValidateLimits& limits) {
   check_identity(job, out.errors);
   check_type(job, limits, out.errors);
   check_placement(job, out.errors);
-  const bool updates = job.type == "service" || job.type == "system";
+  const bool updates = job.is_service() || job.is_system();
   if (job.update && updates) {
     Errors inner;
     checks::update(*job.update, inner);

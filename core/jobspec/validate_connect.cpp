@@ -1,29 +1,22 @@
 // Validates a group's Connect network, sidecars, gateways and exposed checks. Works both before and after the servers
 // add the proxy tasks.
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
 
 #include <fmt/format.h>
 
 #include "core/base/address.hpp"
+#include "core/base/text.hpp"
 #include "core/jobspec/checks.hpp"
 #include "core/jobspec/connect.hpp"
 
 namespace core::jobspec::checks {
 namespace {
 
-bool is_16_bit_number(std::string_view text) {
-  std::uint16_t number = 0;
-  const char* const end = text.data() + text.size();
-  const auto read = std::from_chars(text.data(), end, number);
-  return read.ec == std::errc{} && read.ptr == end;
-}
-
 bool is_network_prefix(const std::string& text) {
   const std::size_t slash = text.find('/');
-  if (slash == std::string::npos || !is_16_bit_number(text.substr(slash + 1))) return false;
+  if (slash == std::string::npos || !base::parse_number<std::uint16_t>(text.substr(slash + 1))) return false;
   const std::string host = text.substr(0, slash);
   const bool is_ipv6 = host.contains(':');
   return Address::parse(is_ipv6 ? '[' + host + "]:1" : host + ":1") &&
@@ -51,10 +44,10 @@ void check_transparent_proxy(const model::ConnectTransparentProxy& proxy, const 
     if (!is_network_prefix(prefix))
       out.push_back(
           fmt::format("could not parse transparent proxy excluded outbound CIDR as network prefix: \"{}\"", prefix));
-  if (!proxy.uid.empty() && !is_16_bit_number(proxy.uid))
+  if (!proxy.uid.empty() && !base::parse_number<std::uint16_t>(proxy.uid))
     out.push_back(fmt::format("transparent proxy block has invalid UID field: invalid user ID \"{}\"", proxy.uid));
   for (const std::string& uid : proxy.exclude_uids)
-    if (!is_16_bit_number(uid))
+    if (!base::parse_number<std::uint16_t>(uid))
       out.push_back(fmt::format("transparent proxy block has invalid ExcludeUIDs field: invalid user ID \"{}\"", uid));
   if (group.networks.empty()) return;
   const model::NetworkResource& network = group.networks.front();
@@ -64,7 +57,7 @@ void check_transparent_proxy(const model::ConnectTransparentProxy& proxy, const 
   std::set<std::string_view> labels;
   for (const model::Port& port : network.reserved_ports) labels.insert(port.label);
   for (const std::string& port : proxy.exclude_inbound_ports)
-    if (!is_16_bit_number(port) && !labels.contains(port))
+    if (!base::parse_number<std::uint16_t>(port) && !labels.contains(port))
       out.push_back(fmt::format(
           "Consul Connect transparent proxy port \"{}\" must be numeric or one of network.port labels", port));
 }

@@ -15,10 +15,10 @@ void refuse_ignored_checks(const model::TaskGroup& group, Errors& out) {
   const auto look_at = [&](const std::vector<model::Service>& services) {
     for (const model::Service& service : services)
       for (const model::ServiceCheck& one : service.checks)
-        if (one.on_update == "ignore" || group.update->health_check == "task_states")
-          out.push_back(
-              fmt::format("update.start_before_stop waits for check \"{}\", so it cannot be used with {}", one.name,
-                          one.on_update == "ignore" ? R"(on_update = "ignore")" : R"(health_check = "task_states")"));
+        if (one.on_update != "ignore" && group.update->health_check == "task_states")
+          out.push_back(fmt::format(
+              R"(update.start_before_stop waits for check "{}", so it cannot be used with health_check = "task_states")",
+              one.name));
   };
   look_at(group.services);
   for (const model::Task& task : group.tasks) look_at(task.services);
@@ -35,29 +35,29 @@ void check_policies(const model::TaskGroup& group, const model::Job& job, Errors
   // Sysbatch jobs of older servers have a policy that says nothing.
   const bool reschedules =
       group.reschedule_policy && (group.reschedule_policy->unlimited || group.reschedule_policy->attempts != 0);
-  if ((job.type == "system" || job.type == "sysbatch") && reschedules)
+  if ((job.is_per_node()) && reschedules)
     out.emplace_back("System or sysbatch jobs should not have a reschedule policy");
-  if (job.type == "system") {
+  if (job.is_system()) {
     if (!group.affinities.empty()) out.emplace_back("System jobs may not have an affinity block");
     if (!group.spreads.empty()) out.emplace_back("System jobs may not have a spread block");
   } else {
-    if (reschedules && job.type != "sysbatch") reschedule(*group.reschedule_policy, inner);
+    if (reschedules && !job.is_sysbatch()) reschedule(*group.reschedule_policy, inner);
     out.insert(out.end(), inner.begin(), inner.end());
     affinities(group.affinities, out);
     spreads(group.spreads, out);
   }
   if (group.update) {
-    if (job.type == "service" || job.type == "system")
+    if (job.is_service() || job.is_system())
       update(*group.update, out);
     else
       out.push_back(fmt::format("Job type \"{}\" does not allow update block", job.type));
     if (group.update->start_before_stop) refuse_ignored_checks(group, out);
-    if (job.type == "system" && group.update->start_before_stop)
+    if (job.is_system() && group.update->start_before_stop)
       out.emplace_back(
           "System jobs may not set update.start_before_stop, because a node runs one allocation of each group");
   }
   if (group.migrate) {
-    if (job.type == "service")
+    if (job.is_service())
       migrate(*group.migrate, out);
     else
       out.push_back(fmt::format("Job type \"{}\" does not allow migrate block", job.type));
@@ -65,7 +65,7 @@ void check_policies(const model::TaskGroup& group, const model::Job& job, Errors
 }
 
 void check_disconnect(const model::TaskGroup& group, const model::Job& job, Errors& out) {
-  const bool stops_early = job.type == "batch" || job.type == "service";
+  const bool stops_early = job.is_batch() || job.is_service();
   if (group.shutdown_delay && *group.shutdown_delay < Duration{})
     out.emplace_back("ShutdownDelay must be a positive value");
   if (group.max_client_disconnect && *group.max_client_disconnect < Duration{})
@@ -81,7 +81,7 @@ void check_disconnect(const model::TaskGroup& group, const model::Job& job, Erro
   }
   if (group.max_run_duration) {
     if (*group.max_run_duration <= Duration{}) out.emplace_back("MaxRunDuration must be greater than zero");
-    if (job.type != "batch" && job.type != "sysbatch")
+    if (!job.runs_to_completion())
       out.push_back(fmt::format("Job type \"{}\" does not allow max_run_duration", job.type));
   }
   if (!group.disconnect) return;
@@ -107,7 +107,7 @@ void check_scaling(const model::TaskGroup& group, const model::Job& job, Errors&
   if (min < 0) out.emplace_back("minimum count must be specified and non-negative");
   if (scaling.max < 0) out.emplace_back("maximum count must be specified and non-negative");
   if (min > scaling.max) out.emplace_back("task group count must not be greater than maximum count in scaling policy");
-  if (job.type != "service" && job.type != "batch" && scaling.enabled) {
+  if (!job.is_service() && !job.is_batch() && scaling.enabled) {
     out.push_back(fmt::format("scaling is not allowed for jobs of type \"{}\"", job.type));
     return;
   }

@@ -1,5 +1,4 @@
 // Validates the networks, ports and volumes of groups and tasks.
-#include <algorithm>
 #include <map>
 
 #include <fmt/format.h>
@@ -127,7 +126,7 @@ void volumes(const model::TaskGroup& group, const model::Job& job, Errors& out) 
   for (const auto& [name, volume] : group.volumes) {
     Errors inner;
     if (volume.source.empty()) inner.emplace_back("volume has an empty source");
-    if (volume.per_alloc && (job.type == "system" || job.type == "sysbatch"))
+    if (volume.per_alloc && job.is_per_node())
       inner.emplace_back("volume cannot be per_alloc for system or sysbatch jobs");
     if (volume.per_alloc && group.update && group.update->canary > 0)
       inner.emplace_back("volume cannot be per_alloc when canaries are in use");

@@ -1,5 +1,4 @@
 // Validates services and their checks.
-#include <algorithm>
 #include <set>
 #include <tuple>
 
@@ -70,8 +69,8 @@ void check_of_nomad(const model::ServiceCheck& check, Errors& out) {
   only_consul(check.address_mode == "driver", "address_mode = driver");
   if (check.type == "http" && !check.method.empty() && !is_method(check.method))
     out.push_back(fmt::format("method type \"{}\" not supported in Nomad http check", check.method));
-  only_consul(check.success_before_passing != 0, "success_before_passing");
-  only_consul(check.failures_before_critical != 0, "failures_before_critical");
+  if (check.success_before_passing < 0) out.emplace_back("success_before_passing must be non-negative");
+  if (check.failures_before_critical < 0) out.emplace_back("failures_before_critical must be non-negative");
   only_consul(check.failures_before_warning != 0, "failures_before_warning");
   only_consul(!check.tls_server_name.empty(), "tls_server_name");
 }

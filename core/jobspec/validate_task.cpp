@@ -119,7 +119,7 @@ void check_rolling_restart(const model::Template& written, const model::Job& job
   if (written.change_mode != "restart")
     out.push_back(fmt::format("max_parallel requires change_mode \"restart\"; got \"{}\"", written.change_mode));
   if (written.once) out.emplace_back("max_parallel cannot be used with once, which never restarts the task");
-  if (job.type == "batch" || job.type == "sysbatch") out.emplace_back("max_parallel requires a service or system job");
+  if (job.runs_to_completion()) out.emplace_back("max_parallel requires a service or system job");
 }
 
 void check_artifact(const model::Artifact& artifact, Errors& out) {
@@ -172,7 +172,7 @@ void check_kill_timeout(const model::Task& task, const model::TaskGroup& group, 
   if (!task.kill_timeout) return;
   if (*task.kill_timeout < Duration{}) out.emplace_back("KillTimeout must be a positive value");
   const Duration deadline = group.update ? group.update->progress_deadline : Duration{};
-  if (job.type == "service" && deadline > Duration{} && *task.kill_timeout > deadline)
+  if (job.is_service() && deadline > Duration{} && *task.kill_timeout > deadline)
     out.push_back(fmt::format("KillTimeout ({}) longer than the group's ProgressDeadline ({})",
                               describe::duration_text(*task.kill_timeout), describe::duration_text(deadline)));
 }
@@ -204,7 +204,7 @@ void task(const model::Task& task, const model::TaskGroup& group, const model::J
   else
     out.emplace_back("Missing Log Config");
   constraints(task.constraints, true, out);
-  if (job.type != "system")
+  if (!job.is_system())
     affinities(task.affinities, out);
   else if (!task.affinities.empty())
     out.emplace_back("System jobs may not have an affinity block");

@@ -160,8 +160,11 @@ void warn_of_promotion(const model::Job& job, Errors& out) {
 void warnings(const model::Job& job, Errors& out) {
   for (const model::TaskGroup& group : job.task_groups) {
     warn_of_update(group, out);
-    if (job.type == "service") warn_of_sticky_canaries(group, out);
+    if (job.is_service()) warn_of_sticky_canaries(group, out);
     warn_of_overlap(group, out);
+    if (!group.tasks.empty() &&
+        std::ranges::all_of(group.tasks, [](const auto& task) { return task.lifecycle && task.lifecycle->sidecar; }))
+      out.push_back(fmt::format("Group \"{}\" has no main task, so its sidecars are stopped at once", group.name));
     warn_of_devices(group, out);
     warn_of_count(job, group, out);
     warn_of_deprecated(group, out);

@@ -75,7 +75,7 @@ void Conversion::take_eval(const state::EvalRecord& record) {
 bool Conversion::writes_to_a_volume(const model::Job& job) {
   for (const model::TaskGroup& group : job.task_groups)
     for (const auto& [name, volume] : group.volumes)
-      if (!volume.read_only && (job.type != "system" || volume.type == "csi")) return true;
+      if (!volume.read_only && (!job.is_system() || volume.type == "csi")) return true;
   return false;
 }
 
@@ -91,7 +91,7 @@ bool Conversion::is_paused_by_export(const model::Job& job) { return job.status_
 
 model::JobStatus Conversion::status_without_allocs(const model::Job& job, bool waits) {
   if (job.stop) return model::JobStatus::dead;
-  if (job.type == "system" || job.is_periodic() || job.is_parameterized()) return model::JobStatus::running;
+  if (job.is_system() || job.is_periodic() || job.is_parameterized()) return model::JobStatus::running;
   return waits || !runs_to_an_end(job) ? model::JobStatus::pending : model::JobStatus::dead;
 }
 

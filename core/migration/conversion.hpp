@@ -39,7 +39,7 @@ class Conversion {
   static std::shared_ptr<Row> copy_of(const state::Ref<Row>& row) {
     return std::make_shared<Row>(*row);
   }
-  static bool runs_to_an_end(const model::Job& job) { return job.type == "batch" || job.type == "sysbatch"; }
+  static bool runs_to_an_end(const model::Job& job) { return job.runs_to_completion(); }
   /// Whether the job writes to a volume that both clusters could use.
   static bool writes_to_a_volume(const model::Job& job);
   /// Disables a periodic job or stops another one, with a mark that an import recognizes; or undoes that.

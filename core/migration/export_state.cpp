@@ -150,7 +150,7 @@ class Export final : public Conversion {
       add(state::PeriodicLaunchRecord{std::make_shared<const model::PeriodicLaunch>(
           model::PeriodicLaunch{job.namespace_, job.id, now_, job.create_index, running_.index()})});
     if (job.status != model::JobStatus::pending || moved.waits) return;
-    if (job.type == "service") add_cancelled_deployment(job);
+    if (job.is_service()) add_cancelled_deployment(job);
     add_evaluation_of(job);
   }
 };

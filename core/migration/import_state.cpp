@@ -80,7 +80,7 @@ class Import final : public Conversion {
     if (runs_to_an_end(job)) return "it has not ended";
     if (writes_to_a_volume(job)) return "it writes to a volume";
     const auto mounts = [](const auto& group) { return std::ranges::any_of(group.tasks, scheduler::mounts_host_data); };
-    if (job.type != "system" && std::ranges::any_of(job.task_groups, mounts)) return "it mounts data from its node";
+    if (!job.is_system() && std::ranges::any_of(job.task_groups, mounts)) return "it mounts data from its node";
     return was_held ? "it was held" : "";
   }
 
@@ -126,7 +126,7 @@ class Import final : public Conversion {
                                    volume->id,  request.source,   alloc.create_index, alloc.create_index};
       // Nomad may have placed a canary on another volume than the one with its instance's data.
       const bool is_canary = alloc.deployment_status && alloc.deployment_status->canary;
-      if (!job->type.starts_with("sys") && !is_canary && (!alloc.server_terminal() || alloc.client_terminal()))
+      if (!job->is_per_node() && !is_canary && (!alloc.server_terminal() || alloc.client_terminal()))
         claim.alloc_name = alloc.name;
       if (claim_keys_.insert(state::HostVolumeClaims::key(claim)).second)
         add(state::HostVolumeClaimRecord{std::make_shared<const model::HostVolumeClaim>(std::move(claim))});

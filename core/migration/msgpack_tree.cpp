@@ -1,4 +1,5 @@
 #include "core/migration/msgpack_tree.hpp"
+#include "core/describe/loose_json.hpp"
 
 #include <cmath>
 #include <cstdint>
@@ -100,9 +101,7 @@ void write_tree(wire::serf::Writer& out, const json::value& tree) {
 }
 
 const json::value& member_of(const json::value& tree, std::string_view key) {
-  static const json::value absent;
-  const json::value* const found = tree.is_object() ? tree.get_object().if_contains(key) : nullptr;
-  return found != nullptr ? *found : absent;
+  return describe::LooseJson(tree, key).value();
 }
 
 std::string_view string_of(const json::value& tree, std::string_view key) {

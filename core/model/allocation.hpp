@@ -173,9 +173,13 @@ struct UnhealthyCheck {
   std::string service;
   std::string check;
   bool pending = false;  // it has not passed since its task started
+  // The rest is level 5.
+  bool ignored = false;      // it has `on_update = "ignore"`, so it counts only for its own service
+  bool flapping = false;     // its results alternate, so it may well pass at the moment
+  std::string service_id{};  // set only if several services of the group have this name
   friend bool operator==(const UnhealthyCheck&, const UnhealthyCheck&) = default;
 };
-BOOST_DESCRIBE_STRUCT(UnhealthyCheck, (), (service, check, pending))
+BOOST_DESCRIBE_STRUCT(UnhealthyCheck, (), (service, check, pending, ignored, flapping, service_id))
 
 /// Marks a replacement that was placed while the old allocation keeps running (`start_before_stop`). Level 4.
 struct Handover {
@@ -244,6 +248,9 @@ struct Allocation {
            client_status == ClientStatus::lost;
   }
   bool terminal() const { return server_terminal() || client_terminal(); }
+  bool is_migrating() const { return desired_transition.migrate == true; }
+  /// The verdict of its client or an operator, if there is one.
+  std::optional<bool> health() const { return deployment_status ? deployment_status->healthy : std::nullopt; }
   /// The number in its name, or -1.
   std::int32_t index() const;
 };
@@ -275,6 +282,12 @@ template <>
 struct JsonRules<model::DesiredTransition> {
   static constexpr std::array rules{JsonRule{.field = "migrate_to", .omit_empty = true},
                                     JsonRule{.field = "restart_turn", .omit_empty = true}};
+};
+template <>
+struct JsonRules<model::UnhealthyCheck> {
+  static constexpr std::array rules{JsonRule{.field = "ignored", .omit_empty = true},
+                                    JsonRule{.field = "flapping", .omit_empty = true},
+                                    JsonRule{.field = "service_id", .omit_empty = true}};
 };
 template <>
 struct JsonRules<model::TaskState> {

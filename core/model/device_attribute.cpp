@@ -1,7 +1,7 @@
 #include "core/model/device_attribute.hpp"
+#include "core/base/text.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdint>
 #include <string>
@@ -51,9 +51,7 @@ std::string_view unit_suffix(std::string_view text) {
 template <class Number>
 std::optional<Number> whole_text_as(std::string_view text) {
   if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
-  Number value{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc{} && end == text.data() + text.size() ? std::optional(value) : std::nullopt;
+  return base::parse_number<Number>(text);
 }
 
 std::optional<double> scaled(const DeviceAttribute& value, const DeviceUnit& unit) {

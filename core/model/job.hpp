@@ -19,6 +19,16 @@
 
 namespace core::model {
 
+enum class JobType { unknown, service, batch, system, sysbatch };
+
+/// Reads the `type` of a job or an evaluation, which is stored as text.
+constexpr JobType job_type(std::string_view type) {
+  if (type == "service") return JobType::service;
+  if (type == "batch") return JobType::batch;
+  if (type == "system") return JobType::system;
+  return type == "sysbatch" ? JobType::sysbatch : JobType::unknown;
+}
+
 struct ReschedulePolicy {
   std::int32_t attempts = 0;
   Duration interval{};
@@ -228,6 +238,12 @@ struct Job {
   std::optional<JobVersionTag> version_tag;
 
   const TaskGroup* find_group(std::string_view group) const;
+  bool is_service() const { return job_type(type) == JobType::service; }
+  bool is_batch() const { return job_type(type) == JobType::batch; }
+  bool is_system() const { return job_type(type) == JobType::system; }
+  bool is_sysbatch() const { return job_type(type) == JobType::sysbatch; }
+  bool is_per_node() const { return is_system() || is_sysbatch(); }
+  bool runs_to_completion() const { return is_batch() || is_sysbatch(); }
   bool is_periodic() const { return periodic.has_value(); }
   bool is_parameterized() const { return parameterized_job.has_value() && !dispatched; }
 };

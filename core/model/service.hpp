@@ -99,7 +99,7 @@ struct Service {
   std::optional<ServiceWeights> weights;
   std::string cluster = "default";
   std::string kind;
-  bool only_serving = false;  // list an instance only while its allocation serves; level 4
+  bool only_serving = false;  // list an instance only while it serves; level 4
 };
 BOOST_DESCRIBE_STRUCT(Service, (),
                       (name, port_label, address_mode, address, tags, canary_tags, enable_tag_override, checks,
@@ -114,9 +114,10 @@ struct ServiceInstance {
   std::string address;
   std::int32_t port = 0;
   bool while_pending = false;  // it is listed although no task of its allocation runs; level 3
+  bool last_resort = false;    // it has `only_serving` and a flapping check; level 5
   friend bool operator==(const ServiceInstance&, const ServiceInstance&) = default;
 };
-BOOST_DESCRIBE_STRUCT(ServiceInstance, (), (id, name, tags, address, port, while_pending))
+BOOST_DESCRIBE_STRUCT(ServiceInstance, (), (id, name, tags, address, port, while_pending, last_resort))
 
 }  // namespace core::model
 
@@ -124,6 +125,10 @@ namespace core::describe {
 template <>
 struct JsonRules<model::Service> {
   static constexpr std::array rules{JsonRule{.field = "only_serving", .omit_empty = true}};
+};
+template <>
+struct JsonRules<model::ServiceInstance> {
+  static constexpr std::array rules{JsonRule{.field = "last_resort", .omit_empty = true}};
 };
 template <>
 struct JsonRules<model::ServiceCheck> {

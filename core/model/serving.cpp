@@ -20,6 +20,14 @@ bool main_tasks_run(const Allocation& alloc) {
   return any_runs;
 }
 
+// Returns 0 if interpolation cannot turn `written` into `name`, and otherwise more for more literal characters.
+std::size_t similarity(std::string_view written, std::string_view name) {
+  if (!written.contains("${")) return written == name ? name.size() + 1 : 0;
+  const std::string_view start = written.substr(0, written.find("${"));
+  const std::string_view end = written.substr(written.rfind('}') + 1);
+  return name.starts_with(start) && name.ends_with(end) ? start.size() + end.size() + 1 : 0;
+}
+
 }  // namespace
 
 bool is_reachable(const Node* node) {
@@ -34,9 +42,41 @@ Serving serving_if_reachable(const Allocation& alloc) {
   if (alloc.terminal()) return Serving::stopped;
   if (alloc.client_status == ClientStatus::unknown) return Serving::node_unreachable;
   if (alloc.tasks_stopping || !main_tasks_run(alloc)) return Serving::tasks_not_running;
-  if (alloc.unhealthy_checks.empty()) return Serving::serving;
-  return std::ranges::all_of(alloc.unhealthy_checks, &UnhealthyCheck::pending) ? Serving::checks_pending
-                                                                               : Serving::checks_failing;
+  Serving out = Serving::serving;
+  for (const UnhealthyCheck& check : alloc.unhealthy_checks)
+    if (!is_ignored(alloc, check))
+      out = std::max(out, check.pending ? Serving::checks_pending : Serving::checks_failing);
+  return out;
+}
+
+// A report below level 5 lacks the flag, so the check with the most similar name decides.
+bool is_ignored(const Allocation& alloc, const UnhealthyCheck& check) {
+  const TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
+  if (check.ignored || group == nullptr) return check.ignored;
+  std::pair<std::size_t, bool> best{0, true};  // similarity, and whether the check counts
+  const auto search = [&](const std::vector<Service>& services) {
+    for (const Service& service : services)
+      for (const ServiceCheck& one : service.checks)
+        best = std::max(best, {similarity(service.name, check.service) * similarity(one.name, check.check),
+                               one.on_update != "ignore"});
+  };
+  search(group->services);
+  for (const Task& task : group->tasks) search(task.services);
+  return !best.second;
+}
+
+bool fails_steadily(const Allocation& alloc) {
+  return std::ranges::any_of(alloc.unhealthy_checks,
+                             [&](const auto& check) { return !check.flapping && !is_ignored(alloc, check); });
+}
+
+Listing listing_of(const Allocation& alloc, const ServiceInstance& instance) {
+  if (alloc.terminal() || alloc.tasks_stopping || !main_tasks_run(alloc)) return Listing::unlisted;
+  Listing out = Listing::listed;
+  for (const UnhealthyCheck& check : alloc.unhealthy_checks)
+    if (check.service_id.empty() ? check.service == instance.name : check.service_id == instance.id)
+      out = std::max(out, check.flapping ? Listing::last_resort : Listing::unlisted);
+  return out;
 }
 
 }  // namespace core::model

@@ -1,4 +1,5 @@
 // The servers' one definition of "serving": the main tasks run, the node is reachable, and the checks pass.
+// An allocation is judged by all checks without `on_update = "ignore"`, and a service by all of its own.
 #pragma once
 
 #include "core/model/allocation.hpp"
@@ -19,5 +20,14 @@ bool is_reachable(const Node* node);
 inline bool is_serving(const Allocation& alloc, const Node* node) {
   return serving_of(alloc, node) == Serving::serving;
 }
+
+/// Whether the check has `on_update = "ignore"`.
+bool is_ignored(const Allocation& alloc, const UnhealthyCheck& check);
+/// Whether a check fails or is pending that is neither ignored nor flapping.
+bool fails_steadily(const Allocation& alloc);
+
+/// Whether discovery names an instance of a service, if its node is reachable.
+enum class Listing { listed, last_resort, unlisted };
+Listing listing_of(const Allocation& alloc, const ServiceInstance& instance);
 
 }  // namespace core::model

@@ -88,4 +88,10 @@ std::string claim_refusal(const CsiVolume& volume, const CsiClaim& claim) {
   return {};
 }
 
+bool runs_csi_plugin(const Job& job) {
+  return std::ranges::any_of(job.task_groups, [](const TaskGroup& group) {
+    return std::ranges::any_of(group.tasks, [](const Task& task) { return task.csi_plugin_config.has_value(); });
+  });
+}
+
 }  // namespace core::model

@@ -39,4 +39,6 @@ bool is_writable(const CsiVolume& volume);
 /// Returns why the volume cannot accept the claim now, or an empty string if it can.
 std::string claim_refusal(const CsiVolume& volume, const CsiClaim& claim);
 
+bool runs_csi_plugin(const Job& job);
+
 }  // namespace core::model

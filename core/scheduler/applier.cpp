@@ -8,6 +8,7 @@
 #include "core/model/device_use.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/scheduler/capacity.hpp"
+#include "core/scheduler/plan_checks.hpp"
 #include "core/state/shortlists.hpp"
 
 namespace core::scheduler {
@@ -200,6 +201,10 @@ model::PlanResult evaluate_plan(const state::State& state, const model::Plan& pl
   }
 
   model::PlanResult result;
+  if (!is_still_granted(state, plan)) {
+    result.refresh_index = state.index();
+    return result;
+  }
   std::set<std::string_view> refused;
   for (const auto& [node_id, part] : parts) {
     std::string why = refusal(state, node_id, part);

@@ -12,7 +12,9 @@ Attempt::Attempt(model::Evaluation eval)
     : eval_(std::move(eval)), needed_index_(std::max(eval_.modify_index, eval_.snapshot_index)) {}
 
 int Attempt::max_attempts() const {
-  return eval_.type == "batch" || eval_.type == "sysbatch" ? max_attempts_batch : max_attempts_service;
+  return model::job_type(eval_.type) == model::JobType::batch || model::job_type(eval_.type) == model::JobType::sysbatch
+             ? max_attempts_batch
+             : max_attempts_service;
 }
 
 Step Attempt::planned(Scheduled scheduled) {

@@ -22,6 +22,10 @@ namespace core::scheduler {
 /// The affinities of the job, the group and its tasks.
 std::vector<model::Affinity> affinities_in(const model::Job& job, const model::TaskGroup& group);
 
+inline bool has_preferences(const model::Job& job, const model::TaskGroup& group) {
+  return !job.spreads.empty() || !group.spreads.empty() || !affinities_in(job, group).empty();
+}
+
 class Balance {
  public:
   struct Cost {

@@ -14,7 +14,7 @@ namespace {
 bool was_interrupted(const model::Allocation& alloc) {
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
   if (group == nullptr) return false;
-  const bool told_to_stop = alloc.server_terminal() || alloc.desired_transition.migrate.value_or(false);
+  const bool told_to_stop = alloc.server_terminal() || alloc.is_migrating();
   const bool stopped_by_client = client_stop_time(*group) && away_since(alloc);
   // A kill needs no recorded cause, because a restore can erase the stop that led to it.
   const bool ran_too_long = group->max_run_duration && alloc.client_description.contains("max_run_duration");
@@ -45,7 +45,7 @@ bool ends_batch_work(const model::Node& node, WallTime now) {
 
 bool is_work_done(const model::Allocation& alloc, const model::Job& job) {
   if (is_older(alloc, job)) return false;
-  if (alloc.server_terminal() && alloc.desired_description == node_tainted) return true;
+  if (alloc.server_terminal() && stop_reason(alloc) == StopReason::drained) return true;
   return alloc.client_status == model::ClientStatus::complete && !was_interrupted(alloc);
 }
 

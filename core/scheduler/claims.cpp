@@ -51,7 +51,7 @@ void Classifier::classify_live(Claim& claim) const {
   // A rebalance has planned its move for a running allocation of the current version.
   if (!alloc.desired_transition.migrate_to.empty() && (claim.standing != Standing::running || is_older(alloc, job_)))
     return;
-  if (alloc.desired_transition.migrate.value_or(false)) classify_migrating(claim, *node);
+  if (alloc.is_migrating()) classify_migrating(claim, *node);
 }
 
 // Classifies an allocation whose node is disconnected, down or unknown. Uses the group from the allocation's own job
@@ -81,7 +81,7 @@ void Classifier::classify_migrating(Claim& claim, const model::Node& node) const
   const Allocation& alloc = *claim.alloc;
   claim.standing = Standing::migrating;
   claim.replace_at.reset();
-  if (job_.type != "batch" || is_older(alloc, job_)) return;
+  if (!job_.is_batch() || is_older(alloc, job_)) return;
   if (alloc.desired_transition.reschedule.value_or(false)) reschedule(claim, next_attempt(alloc, now_));
   // an allocation that already has a replacement does not count as done
   else if (ends_batch_work(node, now_) && alloc.next_allocation.empty())
@@ -90,7 +90,7 @@ void Classifier::classify_migrating(Claim& claim, const model::Node& node) const
 
 void Classifier::classify_ended(Claim& claim) const {
   const Allocation& alloc = *claim.alloc;
-  const bool batch = job_.type == "batch";
+  const bool batch = job_.is_batch();
   if (batch && is_older(alloc, job_)) return;
   if (batch && is_work_done(alloc, job_)) {
     claim.standing = Standing::done;
@@ -98,10 +98,10 @@ void Classifier::classify_ended(Claim& claim) const {
   }
   if (!alloc.server_terminal() && counts_as_failed(alloc)) return classify_failed(claim);
   if (!alloc.next_allocation.empty()) return;
-  const bool migrated = alloc.desired_description == being_migrated;
+  const bool migrated = stop_reason(alloc) == StopReason::migration;
   if (batch && migrated && alloc.desired_transition.reschedule.value_or(false))
     return reschedule(claim, next_attempt(alloc, failure_time(alloc)));
-  if (alloc.desired_status != model::DesiredStatus::stop || migrated || alloc.desired_description == lost_with_node)
+  if (alloc.desired_status != model::DesiredStatus::stop || migrated || stop_reason(alloc) == StopReason::node_lost)
     claim.standing = Standing::vacated;
 }
 

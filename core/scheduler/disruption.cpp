@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/model/serving.hpp"
+#include "core/scheduler/roster.hpp"
 
 namespace core::scheduler {
 
@@ -19,13 +20,13 @@ bool Disruption::serves(const model::Allocation& alloc) const {
 }
 
 Disruption::Service* Disruption::service_of(const model::Allocation& alloc) {
-  if (alloc.job == nullptr || alloc.job->type != "service") return nullptr;
+  if (alloc.job == nullptr || !alloc.job->is_service()) return nullptr;
   const auto [place, is_new] = services_.try_emplace({alloc.job_id, alloc.task_group, alloc.namespace_});
   Service& service = place->second;
   if (!is_new) return &service;
   const auto job = snapshot_->job(alloc.namespace_, alloc.job_id);
   if (const model::TaskGroup* const group = job != nullptr ? job->find_group(alloc.task_group) : nullptr)
-    service.required = group->count.value_or(1) - (group->migrate ? group->migrate->max_parallel : 1);
+    service.required = min_serving(*group);
   snapshot_->allocs_of_job(alloc.namespace_, alloc.job_id, [&](const state::Ref<model::Allocation>& other) {
     if (other->task_group == alloc.task_group && serves(*other)) ++service.serving;
     return true;

@@ -115,7 +115,7 @@ std::string_view GroupRules::misses(const model::Node& node) const {
 Feasibility::Feasibility(const Cluster& cluster, const model::Job& job)
     : cluster_(&cluster), job_(job), job_classes_(cluster.classes().size()) {
   // One of these runs on every node. It would be stopped on all others as soon as one has a Consul.
-  if (job.type == "system" || job.type == "sysbatch") has_consul_ = false;
+  if (job.is_per_node()) has_consul_ = false;
   groups_.reserve(job.task_groups.size());
 }
 

@@ -4,7 +4,9 @@
 
 #include "core/model/volume_use.hpp"
 #include "core/scheduler/follow_ups.hpp"
+#include "core/scheduler/own_allocs.hpp"
 #include "core/scheduler/pass.hpp"
+#include "core/scheduler/roster.hpp"
 #include "core/scheduler/update_rule.hpp"
 
 namespace core::scheduler {
@@ -36,7 +38,8 @@ SlotIndex disk_slot(const Cluster& cluster, const Missing& missing) {
 /// Places the missing allocations of one version of the job.
 class Placer {
  public:
-  Placer(Pass& pass, std::map<std::string, HandoverRoom> rooms) : pass_(pass), rooms_(std::move(rooms)) {}
+  Placer(Pass& pass, std::map<std::string, HandoverRoom> rooms, AllocList dispensable = {})
+      : pass_(pass), rooms_(std::move(rooms)), dispensable_(std::move(dispensable)) {}
 
   void place(const Missing& missing) {
     if (!missing.only_on.empty()) return place_as_planned(missing);
@@ -49,7 +52,7 @@ class Placer {
     }
     const bool stops_previous = !missing.stop_previous.empty();
     if (stops_previous) pass_.stop({missing.previous, missing.stop_previous, missing.stop_status});
-    const auto why = missing.takes_over != nullptr ? place_handover(missing) : place_once(missing, true);
+    const auto why = missing.takes_over != nullptr ? place_handover(missing) : place_or_displace(missing);
     if (!why) return;
     // An update that lacks room only continues later, when an earlier handover closes.
     if (missing.takes_over == nullptr || missing.migrates || !rooms_[missing.group->name].updates)
@@ -64,9 +67,30 @@ class Placer {
 
   StickyVolumes& sticky() { return pass_.cluster().volumes().sticky(); }
 
-  Failure place_once(const Missing& missing, bool may_preempt) {
+  /// The job's dispensable allocations give way before other jobs do, on one node at a time.
+  Failure place_or_displace(const Missing& missing) {
+    if (!dispensable_.empty() && !place_once(missing, false)) return std::nullopt;
+    std::map<std::string_view, AllocList> by_node;
+    for (const model::Allocation* const next : dispensable_) {
+      if (pass_.cluster().is_stopped(*next)) continue;
+      AllocList& stopped = by_node[next->node_id];
+      stopped.push_back(next);
+      for (const model::Allocation* const alloc : stopped) pass_.stop({alloc, not_needed});
+      if (!place_once(missing, false)) {
+        for (const model::Allocation* const alloc : stopped) {
+          ++pass_.out().plan.annotations[alloc->task_group].stop;
+          --pass_.out().plan.annotations[alloc->task_group].ignore;
+        }
+        return std::nullopt;
+      }
+      for (auto alloc = stopped.rbegin(); alloc != stopped.rend(); ++alloc) pass_.unstop(**alloc);
+    }
+    return place_once(missing, true);
+  }
+
+  Failure place_once(const Missing& missing, bool may_preempt, SlotIndex preferred = no_slot) {
     may_preempt_ = may_preempt;
-    return sticky().is_bound() ? place_at_home(missing) : place_anywhere(missing);
+    return sticky().is_bound() ? place_at_home(missing) : place_anywhere(missing, preferred);
   }
 
   /// A rebalance's move is optional: if its node cannot take it, nothing is stopped, preempted or queued.
@@ -89,17 +113,20 @@ class Placer {
     const model::Allocation& old = *missing.takes_over;
     model::Handover handover{old.id, missing.migrates, model::overlap_refusal(*missing.group)};
     if (handover.overlaps()) handover.obstacle = model::overlap_refusal(*old.job->find_group(old.task_group));
+    const SlotIndex home = pass_.cluster().find(old.node_id);
+    const SlotIndex balanced = handover.overlaps() ? slot_that_keeps_balance(pass_, missing) : no_slot;
+    if (balanced != no_slot && balanced == home)
+      handover.obstacle = "the nodes with room would worsen its spread or affinity";
     if (handover.overlaps()) {
       // Other jobs are not evicted just to let the two overlap.
-      const bool may_reuse_room = pass_.cluster().find(old.node_id) != no_slot;
-      Failure why = place_once(missing, !may_reuse_room);
+      Failure why = place_once(missing, home == no_slot, balanced);
       if (!why) return open(old, handover);
       const HandoverRoom& room = rooms_[missing.group->name];
       if (room.overlaps || room.frees_room) return why;
       handover.obstacle = "no node can take another allocation of the group";
     }
     pass_.selector().stop(old);
-    const Failure why = place_once(missing, true);
+    const Failure why = place_once(missing, true, balanced);
     pass_.selector().restore(old);
     return why ? why : open(old, handover);
   }
@@ -122,11 +149,11 @@ class Placer {
     return std::nullopt;
   }
 
-  Failure place_anywhere(const Missing& missing) {
+  Failure place_anywhere(const Missing& missing, SlotIndex preferred) {
     const std::vector<SlotIndex> penalised = failed_on(pass_.cluster(), missing);
     const std::string_view home = sticky().home();
-    const Selector::Wishes wishes{penalised,
-                                  home.empty() ? disk_slot(pass_.cluster(), missing) : pass_.cluster().find(home)};
+    const SlotIndex data = home.empty() ? disk_slot(pass_.cluster(), missing) : pass_.cluster().find(home);
+    const Selector::Wishes wishes{penalised, data != no_slot ? data : preferred};
     Selector& selector = pass_.selector();
     sticky().avoid_abandoned_data(true);
     auto choice = selector.select(*missing.group, wishes);
@@ -169,17 +196,19 @@ class Placer {
     has_candidates_.emplace(group.name, why.nodes_exhausted > 0);
   }
 
-  /// It goes on until something takes its place, unless it is to leave a drained node and no other could ever run it.
+  /// It goes on until something takes its place, unless it is to leave a drained node and waiting for room cannot help.
   void leave_previous(const Missing& missing, bool has_candidates) {
-    const bool migrates = missing.stop_previous == being_migrated;
-    if (migrates && !has_candidates) return pass_.stop({missing.previous, being_migrated});
+    const bool migrates = missing.stops_previous_for(StopReason::migration);
+    if (migrates && (!has_candidates || is_own_obstacle(pass_, *missing.group)))
+      return pass_.stop({missing.previous, being_migrated});
     if (missing.stop_status == model::ClientStatus::lost || (migrates && pass_.is_disconnected(*missing.previous)))
       pass_.lose_sight_of(*missing.previous);
   }
 
   Pass& pass_;
   std::map<std::string, HandoverRoom> rooms_;  // by group
-  bool may_preempt_ = true;                    // for the current attempt
+  AllocList dispensable_;
+  bool may_preempt_ = true;  // for the current attempt
   /// By group that found no node: whether some node could run it if it had room.
   std::map<std::string_view, bool> has_candidates_;
   std::map<std::string_view, int> failed_walks_;  // by group
@@ -225,7 +254,7 @@ void plan_generic(Pass& pass, const state::State& snapshot, const model::Evaluat
   }
   if (!wanted.destructive.empty() || !wanted.missing.empty())
     for (const model::Allocation* alloc : wanted.leaving) pass.selector().mark_leaving(*alloc);
-  Placer placer(pass, std::move(wanted.handovers));
+  Placer placer(pass, std::move(wanted.handovers), std::move(wanted.dispensable));
   // Updates first: what they replace makes room.
   for (const Missing& missing : wanted.destructive) placer.place(missing);
   for (const Missing& missing : wanted.missing)

@@ -8,8 +8,6 @@
 namespace core::scheduler {
 namespace {
 
-bool is_to_migrate(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
-
 // There is nothing to keep up if the allocation has never started, or if its node cannot be reached.
 bool is_worth_keeping(const model::Allocation& alloc, const model::Node* node) {
   return !alloc.terminal() && node != nullptr && node->status != model::NodeStatus::down &&
@@ -45,11 +43,11 @@ std::optional<WallTime> handover_time(const state::State& state, const model::Al
   const auto deployment = state.deployment(next.deployment_id);
   if (!next.handover->overlaps()) {
     const bool is_paused =
-        !is_to_migrate(old) && deployment != nullptr && deployment->status == model::DeploymentStatus::paused;
+        !old.is_migrating() && deployment != nullptr && deployment->status == model::DeploymentStatus::paused;
     return has_prefetched(next) && !is_paused ? std::optional(at_once) : std::nullopt;
   }
   // If neither works, waiting would only let a sick allocation block its own drain.
-  if (is_to_migrate(old) && is_unhealthy(next) && !model::is_serving(old, state.node(old.node_id).get()))
+  if (old.is_migrating() && is_unhealthy(next) && !model::is_serving(old, state.node(old.node_id).get()))
     return at_once;
   const auto node = state.node(next.node_id);
   if (!model::is_serving(next, node.get())) return std::nullopt;
@@ -81,7 +79,7 @@ void Handovers::take(std::vector<Claim>& claims) {
     const Decision decision = decide({old, next});
     if (decision == Decision::finish) {
       stop(old, old.standing == Standing::lost ? lost_with_node
-                : is_to_migrate(*old.alloc)    ? being_migrated
+                : old.alloc->is_migrating()    ? being_migrated
                                                : being_updated);
     } else if (decision == Decision::cancel) {
       stop(next, handover_cancelled);
@@ -123,7 +121,7 @@ bool Handovers::is_wanted(const Pair& pair) const {
            (!next.terminal() || !is_older(next, job_));
   // A migration may keep an earlier version, but must not roll out one that has failed or was superseded.
   if (rollout_.has_failed() && rollout_.is_of_current(next)) return false;
-  return is_to_migrate(old) && (!is_outdated || !needs_replacement(*old.job, *next.job, group_.name));
+  return old.is_migrating() && (!is_outdated || !needs_replacement(*old.job, *next.job, group_.name));
 }
 
 void Handovers::stop(const Claim& claim, std::string_view why) {
@@ -165,8 +163,8 @@ void Handovers::begin(std::span<Missing> replacements) const {
       continue;
     }
     missing.migrates =
-        missing.stop_previous == being_migrated && migrates_by_handover(snapshot_, group_, previous, now_);
-    const bool updates = missing.stop_previous == being_updated && updates_by_handover() &&
+        missing.stops_previous_for(StopReason::migration) && migrates_by_handover(snapshot_, group_, previous, now_);
+    const bool updates = missing.stops_previous_for(StopReason::update) && updates_by_handover() &&
                          is_worth_keeping(previous, snapshot_.node(previous.node_id).get());
     if (!missing.migrates && !updates) continue;
     missing.takes_over = &previous;

@@ -5,7 +5,7 @@
 
 namespace core::scheduler {
 
-/// Whether a check does not pass, unless `update.health_check` or its `on_update` tells deployments to ignore it.
+/// Whether a check does not pass, unless it flaps, or `update.health_check` or its `on_update` ignores it.
 bool fails_update_checks(const model::Allocation& alloc);
 /// Whether the allocation serves, apart from ignored checks, and is not about to restart. Its node is not considered.
 bool is_in_service(const model::Allocation& alloc);

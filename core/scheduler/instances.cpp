@@ -1,6 +1,5 @@
 #include "core/scheduler/instances.hpp"
 
-#include <algorithm>
 #include <tuple>
 #include <utility>
 
@@ -86,10 +85,11 @@ void Instances::drop(const std::set<std::int32_t>& indexes) {
   });
 }
 
-std::map<std::int32_t, Claim> Instances::take_back_dropped() {
+std::map<std::int32_t, Claim> Instances::take_back(const std::set<std::int32_t>* only) {
   std::map<std::int32_t, Claim> dropped;
   std::erase_if(surplus_, [&](const Surplus& one) {
-    if (one.was == Surplus::Was::duplicate || one.claim.index < 0) return false;
+    if (one.was == Surplus::Was::duplicate || one.claim.index < 0 || (only && !only->contains(one.claim.index)))
+      return false;
     if (one.was == Surplus::Was::holder)
       dropped.emplace(one.claim.index, one.claim);
     else
@@ -117,10 +117,12 @@ bool Instances::replace_holder(const Claim& old, const Claim& next) {
 // its replacement, its reconnected original or a promoted canary.
 bool Instances::may_stand_in(const Surplus& spare, const Rollout& rollout) const {
   const Claim& claim = spare.claim;
-  if (claim.standing != Standing::running || spare.why == came_back || away_since(*claim.alloc)) return false;
-  if (rollout.is_canary(*claim.alloc)) return false;
+  if (claim.standing != Standing::running || model::stop_reason(spare.why) == StopReason::reconnect ||
+      away_since(*claim.alloc))
+    return false;
+  if (rollout.is_canary(*claim.alloc) || spare.was != Surplus::Was::duplicate) return false;
   const auto holder = holders_.find(claim.index);
-  return holder == holders_.end() || (!was_replaced(claim) && !has_older_version(claim, holder->second));
+  return holder != holders_.end() && !was_replaced(claim) && !has_older_version(claim, holder->second);
 }
 
 void Instances::fill_from_surplus(std::int32_t count, const model::Job& job, const Rollout& rollout) {

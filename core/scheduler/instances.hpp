@@ -31,7 +31,8 @@ class Instances {
   /// Marks the claims with these indexes as surplus.
   void drop(const std::set<std::int32_t>& indexes);
   /// Takes back what limit_to() and drop() marked. Returns the former holders by index; they do not rejoin holders().
-  std::map<std::int32_t, Claim> take_back_dropped();
+  std::map<std::int32_t, Claim> take_back_dropped() { return take_back(nullptr); }
+  std::map<std::int32_t, Claim> take_back(const std::set<std::int32_t>* only);
   /// Returns the lowest indexes without a holder, as many as are missing for `count`.
   std::vector<std::int32_t> empty_indexes(std::int32_t count) const;
   /// Assigns running allocations with duplicate names to empty or failed instances. The next update corrects the names.

@@ -3,7 +3,6 @@
 #pragma once
 
 #include "core/model/allocation.hpp"
-#include "core/scheduler/in_service.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/state/state.hpp"
 
@@ -12,20 +11,12 @@ namespace core::scheduler {
 /// Whether the allocation replaced an older version of a system job outside a deployment, because its node missed the
 /// deployment. Such updates also honor `max_parallel`, so the next waits until this one is healthy.
 inline bool is_late_update(const state::State& state, const model::Allocation& alloc) {
-  if (alloc.job == nullptr || alloc.job->type != "system") return false;
+  if (alloc.job == nullptr || !alloc.job->is_system()) return false;
   if (!alloc.deployment_id.empty() || alloc.previous_allocation.empty()) return false;
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
   if (group == nullptr || !group->update || group->update->max_parallel <= 0) return false;
   const auto previous = state.alloc(alloc.previous_allocation);
   return previous == nullptr || is_older(*previous, *alloc.job);
-}
-
-/// Whether an allocation of a system job's current version counts against `max_parallel` outside a deployment.
-inline bool holds_up_late_updates(const state::State& state, const model::Allocation& alloc) {
-  if (alloc.terminal()) return false;
-  if (alloc.client_status != model::ClientStatus::running || fails_update_checks(alloc)) return true;
-  const auto healthy = alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
-  return healthy ? !*healthy : is_late_update(state, alloc);
 }
 
 }  // namespace core::scheduler

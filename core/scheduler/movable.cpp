@@ -50,7 +50,7 @@ std::string_view change_under_way(const state::State& state, const model::Job& j
   const auto node = state.node(alloc.node_id);
   if (!model::is_serving(alloc, node.get())) return "does not serve";
   if (state::is_awaited(*node)) return "is on a node that has not moved to this cluster";
-  if (node->drain_strategy || alloc.desired_transition.migrate.value_or(false)) return "is being migrated";
+  if (node->drain_strategy || alloc.is_migrating()) return "is being migrated";
   return is_older(alloc, job) ? "has an older job version" : "";
 }
 
@@ -73,10 +73,9 @@ bool mounts_host_data(const model::Task& task) {
 }
 
 std::string reason_to_stay(const state::State& state, const model::Job& job, const model::TaskGroup& group) {
-  if (job.type != "service") return fmt::format("it belongs to a {} job", job.type);
+  if (!job.is_service()) return fmt::format("it belongs to a {} job", job.type);
   if (job.stop) return "its job is stopped";
-  if (job.spreads.empty() && group.spreads.empty() && affinities_in(job, group).empty())
-    return "it has no spread or affinity";
+  if (!has_preferences(job, group)) return "it has no spread or affinity";
   if (std::string data = data_kept_by(group); !data.empty()) return data;
   // The measure of balance knows only nodes, so a move could exchange a preferred device for another.
   if (DeviceRequests(group).has_affinities()) return "it has an affinity for devices";

@@ -1,4 +1,4 @@
-// Limits how many allocations of a service migrate at once, for drains and for rebalancing.
+// Asks the rosters of a service which allocations may migrate, for drains and for rebalancing.
 #pragma once
 
 #include <vector>
@@ -20,9 +20,6 @@ enum class MoveWish {
 
 /// Returns the allocations with MoveWish::move that may be marked for migration now. `job` is the current version of a
 /// service job, and `wish_of` is called for its live allocations that are not marked.
-///
-/// At most `migrate.max_parallel` allocations of a group migrate at once. One that serves is returned only if at least
-/// `count - max_parallel` others go on serving. Those that do not serve go first, and need not wait for that.
 std::vector<state::Ref<model::Allocation>> next_moves(const state::State& state, const model::Job& job,
                                                       base::FunctionRef<MoveWish(const model::Allocation&)> wish_of);
 

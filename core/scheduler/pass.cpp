@@ -9,10 +9,10 @@
 namespace core::scheduler {
 namespace {
 
-bool preempts(const model::PreemptionConfig& config, std::string_view job_type) {
-  if (job_type == "system") return config.system_scheduler_enabled;
-  if (job_type == "sysbatch") return config.sysbatch_scheduler_enabled;
-  if (job_type == "batch") return config.batch_scheduler_enabled;
+bool preempts(const model::PreemptionConfig& config, const model::Job& job) {
+  if (job.is_system()) return config.system_scheduler_enabled;
+  if (job.is_sysbatch()) return config.sysbatch_scheduler_enabled;
+  if (job.is_batch()) return config.batch_scheduler_enabled;
   return config.service_scheduler_enabled;
 }
 
@@ -55,7 +55,7 @@ Pass::Pass(const state::State& snapshot, const NodeView& nodes, const model::Eva
       algorithm_(config.algorithm),
       node_limit_(config.node_limit),
       memory_oversubscription_(config.memory_oversubscription),
-      preempts_(preempts(config.preemption, job.type)),
+      preempts_(preempts(config.preemption, job)),
       out_(nothing_yet(snapshot, eval)) {
   out_.plan.all_at_once = job.all_at_once;
   for (const model::TaskGroup& group : job.task_groups) out_.eval.queued_allocations[group.name] = 0;
@@ -127,7 +127,7 @@ void Pass::place(Selector& selector, const Choice& choice, const Missing& missin
   if (missing.previous != nullptr) {
     alloc.previous_allocation = missing.previous->id;
     if (missing.rescheduled) alloc.reschedule_tracker = next_tracker(*missing.previous, now_);
-  } else if (job_.type == "service" && !missing.canary) {
+  } else if (job_.is_service() && !missing.canary) {
     // One that was preempted or stopped earlier may still run, and this one must wait for it all the same.
     alloc.previous_allocation = cluster_->stopping_named(alloc.name);
   }
@@ -143,7 +143,7 @@ std::vector<std::string> Pass::data_warnings(const model::Allocation& alloc, con
   if (out.empty() && missing.previous != nullptr && !has_run_a_task(*missing.previous))
     return missing.previous->data_warnings;
   // With a previous allocation, only the client knows whether the disk is inherited.
-  if (!has_sticky_disk(*missing.group) || !alloc.previous_allocation.empty() || job_.type != "service") return out;
+  if (!has_sticky_disk(*missing.group) || !alloc.previous_allocation.empty() || !job_.is_service()) return out;
   if (!started_names_) {
     started_names_.emplace();
     snapshot_.allocs_of_job(job_.namespace_, job_.id, [&](const state::Ref<model::Allocation>& other) {

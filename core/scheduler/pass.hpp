@@ -22,6 +22,7 @@ class Pass {
   Pass(const state::State& snapshot, const NodeView& nodes, const model::Evaluation& eval, const model::Job& job,
        Rng& rng, WallTime now, const Config& config);
 
+  const state::State& snapshot() const { return snapshot_; }
   Cluster& cluster() { return *cluster_; }
   Selector& selector() { return *selector_; }
   /// From now on, cluster() and selector() are those of this version of the job, with its datacenters, pool and

@@ -25,8 +25,8 @@ Progress::Progress(std::string_view deployment_id, std::span<const model::Alloca
     if (alloc->deployment_id != deployment_id || !was_healthy(*alloc)) continue;
     // this canary ended before it replaced an old allocation
     if (has_canary_mark(*alloc) && alloc->terminal()) continue;
-    if (alloc->desired_description == not_needed) continue;  // a promotion made this allocation surplus
-    if (alloc->desired_description == handover_cancelled) continue;
+    if (stop_reason(*alloc) == StopReason::surplus) continue;  // a promotion made this allocation surplus
+    if (stop_reason(*alloc) == StopReason::handover_cancelled) continue;
     proven_.insert(alloc->index());
     if (alloc->terminal() && alloc->job != nullptr) ended.emplace(alloc->index(), alloc);
     if (has_canary_mark(*alloc) && alloc->serves() && !fails_update_checks(*alloc)) ++healthy_canaries_;

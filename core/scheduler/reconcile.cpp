@@ -1,6 +1,7 @@
 #include "core/scheduler/reconcile.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -8,6 +9,7 @@
 #include "core/scheduler/handovers.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/repair_versions.hpp"
+#include "core/scheduler/roster.hpp"
 #include "core/scheduler/scale_in.hpp"
 #include "core/scheduler/update_rule.hpp"
 #include "core/scheduler/updates.hpp"
@@ -26,7 +28,7 @@ std::map<std::string_view, Allocs> allocs_by_group(const state::State& snapshot,
   snapshot.allocs_of_job(eval.namespace_, eval.job_id, [&](const state::Ref<Allocation>& alloc) {
     by_group[alloc->task_group].push_back(alloc.get());
     if (alloc->server_terminal() && !alloc->client_terminal() && is_node_gone(snapshot, *alloc)) {
-      const bool drained = alloc->desired_description == node_tainted;  // is_work_done() needs that description
+      const bool drained = stop_reason(*alloc) == StopReason::drained;  // is_work_done() needs it
       out.stops.push_back({alloc.get(), drained ? node_tainted : lost_with_node, ClientStatus::lost});
     }
     return true;
@@ -84,7 +86,9 @@ class GroupPass {
     // Decided once, when the group joins a deployment, and before repair chooses a version.
     if (may_join() && !updates.outdated().empty()) part_.state.desired_canaries = group_.update->canary;
     // A lower count is part of the new version, so it waits for the promotion too.
-    if (part_.canarying()) beyond_count_ = instances.take_back_dropped();
+    beyond_count_ = instances.take_back(part_.canarying() ? nullptr : &stand_ins_);
+    if (!updates.outdated().empty() || !stand_ins_.empty() || (part_.known && part_.state.desired_total >= count_))
+      updates.replace_failed();
     repair_.clear_away(instances);
     const std::int32_t put_off = repair(instances, updates);
     if (part_.canarying())
@@ -93,7 +97,7 @@ class GroupPass {
     updates.replace(rollout_, part_, repair_.starting() + handovers_.uncounted(), out_);
     handovers_.begin(out_.destructive);
     handovers_.begin(out_.missing);
-    renumber(instances);
+    note_dispensable();
     note_leaving(instances, updates);
     report(updates, put_off);
   }
@@ -115,12 +119,9 @@ class GroupPass {
       (claim.standing == Standing::vacated ? vacated_ : claims).push_back(claim);
     }
     Instances instances(group_, claims);
-    if (has_fixed_indexes(job_, group_)) {
-      instances.limit_to(count_);
-    } else {
-      instances.drop(indexes_to_drop(snapshot_, instances.holders(), count_));
-      instances.fill_from_surplus(count_, job_, rollout_);
-    }
+    stand_ins_ = stand_ins(snapshot_, job_, group_, instances.holders(), now_);
+    instances.limit_to(count_);
+    if (!has_fixed_indexes(job_, group_)) instances.fill_from_surplus(count_, job_, rollout_);
     return instances;
   }
 
@@ -136,31 +137,18 @@ class GroupPass {
       else if (version != nullptr)
         ++put_off;
     }
-    empty_ = empty_indexes(instances);
+    empty_ = instances.empty_indexes(count_);
     for (const std::int32_t index : empty_) {
       const auto version = versions.of_empty(index);
       if (version) repair_.fill(index, *version, false);
       if (!version || *version != nullptr) ++put_off;
     }
     for (const auto& [index, holder] : beyond_count_)
-      if (!repair_.mend(index, holder, versions.of_replacement(index, holder), false))
+      if ((!part_.canarying() && holder.standing != Standing::running) ||
+          !repair_.mend(index, holder, versions.of_replacement(index, holder), false))
         ++out_.updates[group_.name].ignore;
     if (part_.canarying()) refill_beyond_count(instances);
     return put_off;
-  }
-
-  /// An instance above the count keeps its index while its allocation stops, so that the next one waits for it.
-  std::vector<std::int32_t> empty_indexes(const Instances& instances) const {
-    std::vector<std::int32_t> indexes = instances.empty_indexes(count_);
-    if (has_fixed_indexes(job_, group_)) return indexes;
-    auto last = indexes.rbegin();
-    for (const Claim& claim : vacated_) {
-      if (last == indexes.rend() || claim.index < count_ || claim.alloc->client_terminal() ||
-          is_older(*claim.alloc, job_))
-        continue;
-      if (!has_holder(instances, claim.index) && std::ranges::count(indexes, claim.index) == 0) *last++ = claim.index;
-    }
-    return indexes;
   }
 
   bool has_holder(const Instances& instances, std::int32_t index) const {
@@ -186,18 +174,27 @@ class GroupPass {
     }
   }
 
-  /// An update that stops an allocation above the count anyway gives its replacement a free index below the count. A
-  /// sticky disk stays with its index.
-  void renumber(const Instances& instances) {
-    if (instances.holders().empty() || instances.holders().rbegin()->first < count_ || has_sticky_disk(group_)) return;
-    const std::set<std::int32_t> filled(empty_.begin(), empty_.end());
-    std::int32_t index = 0;
-    for (Missing& missing : out_.destructive) {
-      if (missing.group != &group_ || missing.takes_over != nullptr || missing.previous->index() < count_ ||
-          missing.name != missing.previous->name)
-        continue;
-      while (instances.holders().contains(index) || filled.contains(index)) ++index;
-      missing.name = model::alloc_name(job_.id, group_.name, index++);
+  /// Those that the new count does not need give way first, and then others within `max_parallel`. None does while a
+  /// stopping allocation is about to free room.
+  void note_dispensable() {
+    const auto frees_room = [&](const Allocation* alloc) {
+      const auto node =
+          alloc->server_terminal() && !alloc->client_terminal() ? snapshot_.node(alloc->node_id) : nullptr;
+      return node != nullptr && node->ready();
+    };
+    if (beyond_count_.empty() || std::ranges::any_of(allocs_, frees_room)) return;
+    Allocs above;
+    for (const auto& [index, holder] : std::views::reverse(beyond_count_))
+      if (holder.standing == Standing::running && snapshot_.node(holder.alloc->node_id)->ready())
+        above.push_back(holder.alloc);
+    std::set<std::string_view> gone;
+    for (const Stop& stop : out_.stops) gone.insert(stop.alloc->id);
+    Allocs others = allocs_;
+    for (const auto purpose : {Roster::Purpose::lower_count, Roster::Purpose::update}) {
+      for (Allocs* list : {&above, &others})
+        std::erase_if(*list, [&](const Allocation* one) { return gone.contains(one->id); });
+      for (const Allocation* alloc : Roster(snapshot_, job_, group_, purpose, others).take_some(above))
+        gone.insert(out_.dispensable.emplace_back(alloc)->id);
     }
   }
 
@@ -242,8 +239,9 @@ class GroupPass {
   Canaries canaries_;
   Handovers handovers_;
   std::vector<Claim> vacated_;
-  std::map<std::int32_t, Claim> beyond_count_;  // holders that a lower count stops once the canaries are promoted
-  std::vector<std::int32_t> empty_;             // the indexes of the instances without a holder
+  std::map<std::int32_t, Claim> beyond_count_;  // the stand-ins, or until a promotion all holders above the count
+  std::set<std::int32_t> stand_ins_;
+  std::vector<std::int32_t> empty_;  // the indexes of the instances without a holder
 };
 
 }  // namespace

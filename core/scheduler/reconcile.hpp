@@ -1,7 +1,7 @@
 // What a service or batch job wants against what it has: which allocations stay, stop, change or are missing. No node
 // is chosen here.
 //
-// A group of count N has N instances: 0 to N-1, unless a lower count kept higher ones (scale_in.hpp). Each group passes
+// A group of count N has N instances: 0 to N-1. Higher ones may stand in for a while (scale_in.hpp). Each group passes
 // through these parts, in this order:
 //
 //   claims.hpp     what each allocation is now: running, lost, failed, done, ...
@@ -23,20 +23,23 @@
 #include "core/base/time.hpp"
 #include "core/model/allocation.hpp"
 #include "core/model/plan.hpp"
+#include "core/model/stop_reason.hpp"
 #include "core/scheduler/rollout.hpp"
 #include "core/state/state.hpp"
 
 namespace core::scheduler {
 
+using model::StopReason;
+
 // What operators read as DesiredDescription.
-inline constexpr std::string_view not_needed = "alloc not needed due to job update";
-inline constexpr std::string_view being_migrated = "alloc is being migrated";
-inline constexpr std::string_view being_updated = "alloc is being updated due to job update";
-inline constexpr std::string_view lost_with_node = "alloc is lost since its node is down";
-inline constexpr std::string_view was_rescheduled = "alloc was rescheduled because it failed";
-inline constexpr std::string_view came_back = "alloc not needed due to disconnected client reconnect";
-inline constexpr std::string_view node_tainted = "alloc not needed as node is tainted";
-inline constexpr std::string_view handover_cancelled = "alloc not needed as its handover was cancelled";
+inline constexpr std::string_view not_needed = description_of(StopReason::surplus);
+inline constexpr std::string_view being_migrated = description_of(StopReason::migration);
+inline constexpr std::string_view being_updated = description_of(StopReason::update);
+inline constexpr std::string_view lost_with_node = description_of(StopReason::node_lost);
+inline constexpr std::string_view was_rescheduled = description_of(StopReason::rescheduled);
+inline constexpr std::string_view came_back = description_of(StopReason::reconnect);
+inline constexpr std::string_view node_tainted = description_of(StopReason::drained);
+inline constexpr std::string_view handover_cancelled = description_of(StopReason::handover_cancelled);
 
 class UpdateRule;
 
@@ -54,6 +57,8 @@ struct Missing {
   const model::Allocation* takes_over = nullptr;  // in a handover, the allocation that runs until this one is ready
   bool migrates = false;                          // see model::Handover
   std::string_view only_on{};                     // the node that a rebalance has planned
+
+  bool stops_previous_for(StopReason reason) const { return model::stop_reason(stop_previous) == reason; }
 };
 
 /// The extra room that the handovers of one group hold. Another handover can wait for it.
@@ -104,6 +109,7 @@ struct Reconciled {
   bool is_held = false;                             // some group's deployment is paused, has failed or awaits promotion
   std::vector<const model::Allocation*> leaving{};  // live allocations that an update or a migration will replace
   std::map<std::string, HandoverRoom> handovers{};  // by group
+  std::vector<const model::Allocation*> dispensable{};  // above the count; stopped if a placement needs their room
 };
 
 /// `job` is not stopped. The result points into `snapshot` and `job`. `deployments`: as Config says.

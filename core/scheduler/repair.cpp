@@ -108,7 +108,7 @@ void Repair::leave_in_place(const Claim& holder) {
     const WallTime next = std::min(holder.lost_at, holder.replace_at.value_or(holder.lost_at));
     out_.later.push_back({&alloc, next, Later::Reason::silent});
   } else if (holder.standing == Standing::done) {
-    stop(holder, node_tainted);  // is_work_done() matches on this description
+    stop(holder, node_tainted);  // is_work_done() asks for this reason
   } else if (holder.standing == Standing::failed) {
     const bool by_operator = !alloc.terminal() || alloc.server_terminal();
     if (by_operator) stop(holder, being_migrated);

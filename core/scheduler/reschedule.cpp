@@ -3,19 +3,22 @@
 #include <algorithm>
 
 #include "core/scheduler/batch_work.hpp"
+#include "core/scheduler/progress.hpp"
 
 namespace core::scheduler {
 
 bool is_to_keep_running(const model::Job& job, std::string_view group) {
-  if (job.type != "service" && job.type != "system") return false;
+  if (!job.is_service() && !job.is_system()) return false;
   const model::TaskGroup* const found = job.find_group(group);
   return found == nullptr || std::ranges::any_of(found->tasks, [](const model::Task& task) { return !task.lifecycle; });
 }
 
 bool counts_as_failed(const model::Allocation& alloc, const model::Allocation& report) {
   if (report.client_status != model::ClientStatus::complete) return report.client_status == model::ClientStatus::failed;
-  if (alloc.server_terminal() || alloc.job == nullptr || !is_to_keep_running(*alloc.job, alloc.task_group))
-    return false;
+  if (alloc.server_terminal() || alloc.job == nullptr || alloc.job->runs_to_completion()) return false;
+  // Without a main task it completes at once, and its deployment would place the next one without a delay.
+  if (!is_to_keep_running(*alloc.job, alloc.task_group))
+    return alloc.job->is_service() && !alloc.deployment_id.empty() && !was_healthy(report);
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
   if (group == nullptr || was_killed(report, *group)) return false;
   // A main task that exits is restarted, or fails. So only a leader can complete the allocation.

@@ -1,7 +1,6 @@
 #include "core/scheduler/rollout.hpp"
 
 #include <algorithm>
-#include <limits>
 #include <string>
 #include <utility>
 
@@ -24,15 +23,13 @@ model::DeploymentChange end_of(const model::Deployment& complete) {
 }  // namespace
 
 bool is_well(const model::Allocation& alloc) {
-  if (alloc.desired_transition.has_restart_turn()) return false;
-  if (alloc.client_status != model::ClientStatus::running) return false;
-  if (alloc.tasks_stopping || fails_update_checks(alloc)) return false;
+  if (!is_in_service(alloc)) return false;
   if (alloc.deployment_status && alloc.deployment_status->healthy) return *alloc.deployment_status->healthy;
   return alloc.deployment_id.empty();
 }
 
 Rollout::Rollout(const state::State& snapshot, const model::Job* job, const model::Evaluation& eval, bool acts)
-    : job_(job), priority_(eval.priority), acts_(acts) {
+    : snapshot_(&snapshot), job_(job), priority_(eval.priority), acts_(acts) {
   latest_ = snapshot.latest_deployment(eval.namespace_, eval.job_id);
   if (latest_ == nullptr) return;
   const auto cancel = [&](std::string_view why) {
@@ -77,39 +74,6 @@ Rollout::Part Rollout::part_of(const model::TaskGroup& group) const {
   out.state.auto_promote = group.update->auto_promote;
   out.state.progress_deadline = group.update->progress_deadline;
   return out;
-}
-
-std::int32_t Rollout::may_change(const model::TaskGroup& group, const Part& part,
-                                 const std::vector<const model::Allocation*>& kept, bool anything_to_replace) const {
-  if (!governs(group) || !anything_to_replace) return std::numeric_limits<std::int32_t>::max();
-  if (!goes_on(part)) return 0;
-  if (current_ == nullptr) return group.update->max_parallel;
-  std::int32_t left = group.update->max_parallel;
-  for (const model::Allocation* alloc : kept) {
-    if (alloc->deployment_id != current_->id) continue;
-    const auto healthy = alloc->deployment_status ? alloc->deployment_status->healthy : std::nullopt;
-    if (healthy && !*healthy) return 0;  // replace nothing while the deployment has an unhealthy allocation
-    if (!healthy) --left;
-  }
-  return std::max(0, left);
-}
-
-std::size_t Rollout::first_to_go(const model::TaskGroup& group, const std::vector<const model::Allocation*>& kept,
-                                 std::vector<const model::Allocation*>& replaced, std::int32_t allowed) const {
-  const auto maximum = std::min(replaced.size(), static_cast<std::size_t>(std::max(0, allowed)));
-  if (!governs(group) || maximum == 0) return maximum;
-  const auto well = std::ranges::stable_partition(replaced, [](const auto* alloc) { return !is_well(*alloc); });
-  const auto unwell = std::ssize(replaced) - std::ssize(well);
-  const auto unwell_kept = std::ranges::count_if(
-      kept, [](const model::Allocation* alloc) { return !alloc->terminal() && !is_well(*alloc); });
-  const auto spare = std::max<std::ptrdiff_t>(0, group.update->max_parallel - unwell_kept - unwell);
-  // An allocation may serve without being healthy, and an instance that has failed is missing too.
-  const auto is_out = [](const model::Allocation* alloc) { return !is_in_service(*alloc); };
-  const auto serving = std::ranges::stable_partition(replaced, is_out);
-  const auto left = std::ssize(serving) + std::ssize(kept) - std::ranges::count_if(kept, is_out);
-  const auto dispensable = std::max<std::ptrdiff_t>(0, left - (group.count.value_or(1) - group.update->max_parallel));
-  const auto limit = std::min(unwell + spare, std::ssize(replaced) - std::ssize(serving) + dispensable);
-  return std::min(maximum, static_cast<std::size_t>(limit));
 }
 
 void Rollout::settle(const model::TaskGroup& group, Part part, bool begins, bool open) {

@@ -52,12 +52,12 @@ class Rollout {
   /// Whether the allocation is a canary of the current deployment.
   bool is_canary(const model::Allocation& alloc) const { return canaries_.contains(alloc.id); }
 
-  /// How many of the group's allocations may be replaced now. `kept` lists the allocations on healthy nodes.
+  const state::State& snapshot() const { return *snapshot_; }
+
+  /// These two are for programs of earlier releases. Use Roster.
   std::int32_t may_change(const model::TaskGroup& group, const Part& part,
                           const std::vector<const model::Allocation*>& kept, bool anything_to_replace) const;
 
-  /// Moves the unhealthy allocations to the front of `replaced`, and returns how many allocations to replace now, at
-  /// most `allowed`. No healthy allocation is replaced while `max_parallel` others in the group are unhealthy.
   std::size_t first_to_go(const model::TaskGroup& group, const std::vector<const model::Allocation*>& kept,
                           std::vector<const model::Allocation*>& replaced, std::int32_t allowed) const;
 
@@ -75,6 +75,7 @@ class Rollout {
   Result finish();
 
  private:
+  const state::State* snapshot_;
   const model::Job* job_;
   std::int32_t priority_;
   bool acts_;

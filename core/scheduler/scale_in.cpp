@@ -1,65 +1,36 @@
 #include "core/scheduler/scale_in.hpp"
 
-#include <algorithm>
-#include <utility>
-#include <vector>
+#include <ranges>
 
-#include "core/model/serving.hpp"
+#include "core/scheduler/handovers.hpp"
+#include "core/scheduler/roster.hpp"
 #include "core/scheduler/sticky_volumes.hpp"
 
 namespace core::scheduler {
-namespace {
-
-// From the most to the least useful.
-enum class Usefulness { serving, serving_until_moved, starting, failing_checks, unreachable, ended };
-
-Usefulness usefulness_of(const state::State& snapshot, const Claim& claim) {
-  const auto node = snapshot.node(claim.alloc->node_id);
-  switch (model::serving_of(*claim.alloc, node.get())) {
-    case model::Serving::serving:
-      return claim.standing == Standing::migrating || node->drain_strategy ? Usefulness::serving_until_moved
-                                                                           : Usefulness::serving;
-    case model::Serving::tasks_not_running:
-    case model::Serving::checks_pending:
-      return Usefulness::starting;
-    case model::Serving::checks_failing:
-      return Usefulness::failing_checks;
-    case model::Serving::node_unreachable:
-      return Usefulness::unreachable;
-    case model::Serving::stopped:
-      break;
-  }
-  return Usefulness::ended;
-}
-
-// A failed allocation above the count holds an instance only if it was kept before. Its reschedule policy then applies.
-bool may_stay_above_count(const Claim& claim) {
-  const model::Allocation& alloc = *claim.alloc;
-  if (!alloc.terminal()) return true;
-  const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
-  return group != nullptr && claim.index >= group->count.value_or(1) && alloc.next_allocation.empty();
-}
-
-}  // namespace
 
 bool has_fixed_indexes(const model::Job& job, const model::TaskGroup& group) {
-  return job.type == "batch" || has_sticky_volumes(group) || has_per_alloc_volumes(group);
+  return job.is_batch() || has_sticky_volumes(group) || has_per_alloc_volumes(group);
 }
 
-std::set<std::int32_t> indexes_to_drop(const state::State& snapshot, const std::map<std::int32_t, Claim>& holders,
-                                       std::int32_t count) {
-  std::set<std::int32_t> dropped;
-  if (holders.empty() || (holders.begin()->first >= 0 && holders.rbegin()->first < count)) return dropped;
-  std::vector<std::pair<Usefulness, std::int32_t>> ranked;
-  for (const auto& [index, holder] : holders) {
-    if (index < 0 || (index >= count && !may_stay_above_count(holder)))
-      dropped.insert(index);
-    else if (std::ssize(holders) > count)
-      ranked.emplace_back(usefulness_of(snapshot, holder), index);
+std::set<std::int32_t> stand_ins(const state::State& snapshot, const model::Job& job, const model::TaskGroup& group,
+                                 const std::map<std::int32_t, Claim>& holders, WallTime now) {
+  const std::int32_t count = group.count.value_or(1);
+  if (holders.lower_bound(count) == holders.end() || has_fixed_indexes(job, group)) return {};
+  AllocList all, above;
+  std::set<std::int32_t> kept;
+  for (const auto& [index, holder] : std::views::reverse(holders)) {
+    all.push_back(holder.alloc);
+    if (index >= count) above.push_back(holder.alloc);
   }
-  std::ranges::sort(ranked);
-  for (auto i = static_cast<std::size_t>(count); i < ranked.size(); ++i) dropped.insert(ranked[i].second);
-  return dropped;
+  Roster roster(snapshot, job, group, Roster::Purpose::lower_count, all);
+  for (const model::Allocation* const alloc : above) {
+    kept.insert(alloc->index());
+    if (alloc->is_migrating() && migrates_by_handover(snapshot, group, *alloc, now) &&
+        roster.instances().at(alloc->id).standing == Roster::Standing::leaving)
+      roster.correct(*alloc, Roster::Standing::serving, false);
+  }
+  for (const model::Allocation* const alloc : roster.take_some(std::move(above))) kept.erase(alloc->index());
+  return kept;
 }
 
 }  // namespace core::scheduler

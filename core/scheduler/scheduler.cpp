@@ -13,10 +13,6 @@ namespace {
 constexpr std::string_view waits_for_capacity = "created to place remaining allocations";
 constexpr std::string_view waits_for_conflicts = "created due to placement conflicts";
 
-bool is_known_type(std::string_view type) {
-  return type == "service" || type == "batch" || type == "system" || type == "sysbatch";
-}
-
 }  // namespace
 
 model::Evaluation blocked_eval(const model::Evaluation& eval, std::string id, bool placement_conflicts) {
@@ -48,7 +44,7 @@ Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng 
                NodeView& nodes) {
   Scheduled out = nothing_yet(snapshot, eval);
   out.eval.modify_time = now.unix_ns;
-  if (!is_known_type(eval.type)) {
+  if (model::job_type(eval.type) == model::JobType::unknown) {
     out.eval.status = model::EvalStatus::failed;
     out.eval.status_description = fmt::format("unknown scheduler type \"{}\"", eval.type);
     return out;
@@ -78,7 +74,7 @@ Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng 
   Pass pass(snapshot, nodes, eval, *job, rng, now, config);
   pass.out().plan.job = job;
   pass.out().eval.modify_time = now.unix_ns;
-  if (job->type == "system" || job->type == "sysbatch")
+  if (job->is_per_node())
     plan_system(pass, snapshot, eval, *job, now, config.deployments);
   else
     plan_generic(pass, snapshot, eval, *job, rng, now, config.deployments);

@@ -47,8 +47,8 @@ model::AllocatedResources resources_of(const model::TaskGroup& group) {
     const model::Resources ask = task.resources.value_or(model::Resources{});
     model::AllocatedTaskResources& held = resources.tasks[task.name];
     held.cpu.cpu_shares = ask.cores > 0 ? 0 : ask.cpu;
-    held.memory.memory_mb = ask.memory_mb;
-    held.memory.memory_max_mb = ask.memory_max_mb;
+    held.memory.memory_mb = std::int64_t{ask.memory_mb} + ask.secrets_mb;
+    held.memory.memory_max_mb = std::int64_t{ask.memory_max_mb} + (ask.memory_max_mb > 0 ? ask.secrets_mb : 0);
     resources.task_lifecycles[task.name] = task.lifecycle;
   }
   resources.shared.disk_mb = group.ephemeral_disk.value_or(model::EphemeralDisk{}).size_mb;
@@ -99,7 +99,7 @@ Selector::Group& Selector::group_of(const model::TaskGroup& group) {
     take_affinities(task.affinities);
     if (task.resources) made.cores += std::max(task.resources->cores, 0);
   }
-  if (job_->type != "batch") made.limit = std::max(least_ranked, ceil_log2(cluster_->size()));
+  if (!job_->is_batch()) made.limit = std::max(least_ranked, ceil_log2(cluster_->size()));
   if (!made.affinities.empty() || !made.spread.empty() || made.devices.has_affinities())
     made.limit = std::max(node_limit_, static_cast<std::size_t>(std::max(0, group.count.value_or(1))));
   for (const auto& [id, live] : cluster_->live()) {

@@ -6,14 +6,19 @@
 #include <fmt/format.h>
 
 #include "core/describe/text.hpp"
+#include "core/scheduler/batch_work.hpp"
+#include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/progress.hpp"
+#include "core/scheduler/reschedule.hpp"
 
 namespace core::scheduler {
 namespace {
 
 bool is_sticky_request(const model::VolumeRequest& request) { return request.sticky && request.type == "host"; }
 
-bool has_instances(const model::Job& job) { return job.type != "system" && job.type != "sysbatch"; }
+bool is_shared_request(const model::VolumeRequest& request) {
+  return request.read_only || request.access_mode == "single-node-multi-writer";
+}
 
 bool sticks_to(const model::Allocation& alloc, std::string_view name) {
   const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
@@ -48,16 +53,33 @@ bool has_sticky_disk(const model::TaskGroup& group) {
   return group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate);
 }
 
+void warn_of_missing_sticky_volumes(const state::State& state, const model::Job& job, std::vector<std::string>& out) {
+  for (const model::TaskGroup& group : job.task_groups)
+    for (const auto& entry : group.volumes) {
+      const model::VolumeRequest& request = entry.second;
+      if (!job.is_service() || !is_sticky_request(request) || is_shared_request(request)) continue;
+      std::int32_t found = 0;
+      state.rows<state::HostVolumes>(state::pair_key(job.namespace_, ""), [&](const auto& volume) {
+        return volume->name != request.source || ++found < group.count;
+      });
+      if (found > 0 && found < group.count)
+        out.push_back(
+            fmt::format("Group \"{}\" needs {} sticky volumes \"{}\", one for each instance, but has {}. The other "
+                        "instances wait until more are created",
+                        group.name, *group.count, request.source, found));
+    }
+}
+
 bool claims_by_instance(const model::Job* job, const std::vector<model::Allocation>& placements) {
   return std::ranges::any_of(placements, [&](const model::Allocation& alloc) {
     const model::Job* const own = alloc.job != nullptr ? alloc.job.get() : job;
     return alloc.create_index == 0 && own != nullptr && std::ranges::any_of(own->task_groups, has_sticky_volumes) &&
-           has_instances(*own);
+           !own->is_per_node();
   });
 }
 
 bool identifies_claim(const state::State& state, const model::Allocation& alloc) {
-  if (alloc.job == nullptr || !has_instances(*alloc.job)) return false;
+  if (alloc.job == nullptr || alloc.job->is_per_node()) return false;
   return std::ranges::any_of(model::volume_uses(alloc, "host"), [&](const auto& use) {
     const auto volume = state.host_volume_on(alloc.node_id, use.first);
     if (volume == nullptr) return false;
@@ -70,7 +92,7 @@ bool identifies_claim(const state::State& state, const model::Allocation& alloc)
 StickyVolumes::StickyVolumes(const state::State& snapshot, std::string_view namespace_, std::string_view job_id)
     : snapshot_(&snapshot), job_namespace_(namespace_), job_id_(job_id) {
   const auto job = snapshot.job(namespace_, job_id);
-  is_per_node_ = job != nullptr && !has_instances(*job);
+  is_per_node_ = job != nullptr && job->is_per_node();
 }
 
 StickyVolumes::Ownership& StickyVolumes::ownership_of(const std::string& group, const std::string& name) {
@@ -129,6 +151,13 @@ void StickyVolumes::read_allocations(const std::string& group, const std::string
       if (const Volume volume = volume_used_by(*alloc, name)) out.owners[volume->id].insert(alloc->name);
     return true;
   });
+  // Batch work that will not run again lets the next instance have its volume.
+  std::set<std::string_view> finished;
+  const auto job = snapshot_->job(job_namespace_, job_id_);
+  for (const auto& [instance, alloc] : latest)
+    if (job != nullptr && job->is_batch() && alloc->client_terminal() && !is_older(*alloc, *job) &&
+        (is_work_done(*alloc, *job) || (counts_as_failed(*alloc) && !reschedule_time(*alloc))))
+      finished.insert(instance);
   std::map<std::string_view, std::uint64_t> claimed_since;  // by volume ID
   for (const auto& claim : claims) {
     latest.erase(claim->alloc_name);
@@ -148,6 +177,7 @@ void StickyVolumes::read_allocations(const std::string& group, const std::string
       out.earlier[alloc->name] = volume;
     }
   }
+  std::erase_if(out.owners, [&](const auto& volume) { return std::ranges::includes(finished, volume.second); });
 }
 
 // Finds the data that the group's instances left without a claim, for example when the job was purged.
@@ -173,7 +203,7 @@ void StickyVolumes::begin(const model::TaskGroup& group, std::string_view alloc_
   for (const auto& [alias, request] : group.volumes) {
     if (!is_sticky_request(request)) continue;
     instance_ = alloc_name;
-    const bool is_shared = request.read_only || request.access_mode == "single-node-multi-writer";
+    const bool is_shared = is_shared_request(request);
     if (const auto same = std::ranges::find(wanted_, request.source, &Wanted::name); same != wanted_.end()) {
       same->is_shared = same->is_shared && is_shared;
       continue;

@@ -3,7 +3,7 @@
 // Invariants:
 // - An instance with a claim gets the claimed volume and no other.
 // - An instance without a claim gets no volume that another instance of its group claims or uses, unless the request
-//   is for a shared volume: read-only or `single-node-multi-writer`.
+//   is for a shared volume: read-only or `single-node-multi-writer`. Finished batch work does not count.
 // - A placement that leaves the instance's data behind, or finds another's data, has a warning.
 #pragma once
 
@@ -22,6 +22,9 @@ namespace core::scheduler {
 bool has_sticky_volumes(const model::TaskGroup& group);
 bool has_per_alloc_volumes(const model::TaskGroup& group);
 bool has_sticky_disk(const model::TaskGroup& group);
+
+/// Warns of service groups with more instances than volumes. Those without one wait for good.
+void warn_of_missing_sticky_volumes(const state::State& state, const model::Job& job, std::vector<std::string>& out);
 
 /// Whether the placements claim sticky volumes for instances. `job` is the job of those that name none.
 bool claims_by_instance(const model::Job* job, const std::vector<model::Allocation>& placements);

@@ -2,26 +2,14 @@
 // there; this file fills the vacancies, replaces older versions as fast as the update block allows, and keeps the
 // deployment as large as the set of nodes is now.
 #include <algorithm>
-#include <limits>
 #include <set>
 
-#include "core/scheduler/late_update.hpp"
 #include "core/scheduler/pass.hpp"
+#include "core/scheduler/roster.hpp"
 #include "core/scheduler/system_survey.hpp"
 
 namespace core::scheduler {
 namespace {
-
-std::optional<bool> verdict_on(const model::Allocation& alloc) {
-  return alloc.deployment_status ? alloc.deployment_status->healthy : std::nullopt;
-}
-
-/// `canary` is a percentage of the nodes that change. Canaries take the place of what runs there.
-std::int32_t canaries_for(const model::UpdateStrategy& update, std::size_t changing) {
-  constexpr std::size_t hundred = 100;
-  const auto share = (changing * static_cast<std::size_t>(std::max(0, update.canary)) + hundred - 1) / hundred;
-  return std::min(update.max_parallel, static_cast<std::int32_t>(std::min(share, changing)));
-}
 
 /// A new allocation that is to be part of the deployment, whose ID is known only after all groups.
 struct DeployedPlacement {
@@ -49,7 +37,8 @@ class SystemGroupPass {
     const bool begins = !part_.known && needs_deployment(deployment);
     is_deployed_ = begins || (part_.known && deployment != nullptr && deployment->active());
     // A stable version has been tried: it was only scaled since, or all traces of that are collected.
-    if (begins && !job_.stable) part_.state.desired_canaries = canaries_for(*group_.update, found_.outdated.size());
+    if (begins && !job_.stable)
+      part_.state.desired_canaries = system_canaries(*group_.update, std::ssize(found_.outdated));
     take_stock();
     fill_vacancies();
     replace_outdated();
@@ -76,7 +65,7 @@ class SystemGroupPass {
   void take_stock() {
     for (const auto* list : {&found_.current, &found_.unreachable, &found_.ended})
       for (const model::Allocation* alloc : *list) {
-        const auto healthy = verdict_on(*alloc);
+        const auto healthy = alloc->health();
         if (!healthy || !is_under_way(*alloc)) continue;
         if (*healthy) proven_.insert(alloc->node_id);
         if (!*healthy && !alloc->server_terminal()) has_unhealthy_ = true;
@@ -85,13 +74,10 @@ class SystemGroupPass {
       for (const model::Allocation* alloc : *list) {
         if (rollout_.is_canary(*alloc)) ++canaries_;
         if (is_under_way(*alloc) && !proven_.contains(alloc->node_id)) ++in_flight_;
-        if (is_under_way(*alloc) && !alloc->terminal() && proven_.contains(alloc->node_id) && !is_well(*alloc))
-          ++recovering_;
-        if (!is_under_way(*alloc) && holds_up_late_updates(snapshot_, *alloc)) ++late_in_flight_;
       }
     // An operator may promote a healthy canary whose node is silent. The leader would not, and needs another.
     for (const model::Allocation* alloc : found_.unreachable)
-      if (!part_.state.auto_promote && rollout_.is_canary(*alloc) && verdict_on(*alloc).value_or(false)) ++canaries_;
+      if (!part_.state.auto_promote && rollout_.is_canary(*alloc) && alloc->health().value_or(false)) ++canaries_;
   }
 
   bool is_under_way(const model::Allocation& alloc) const { return is_deployed_ && rollout_.is_of_current(alloc); }
@@ -102,7 +88,7 @@ class SystemGroupPass {
 
   /// A node that a distinct constraint excludes is not owed an allocation. For a sysbatch job it only has to wait until
   /// the others have ended.
-  bool is_excluded(SlotIndex slot) { return job_.type == "system" && pass_.selector().is_kept_apart(group_, slot); }
+  bool is_excluded(SlotIndex slot) { return job_.is_system() && pass_.selector().is_kept_apart(group_, slot); }
 
   /// No deployment keeps a node empty.
   void fill_vacancies() {
@@ -113,27 +99,28 @@ class SystemGroupPass {
       if (!place(slot, previous, as_canary)) continue;
       ++updates_.place;
       // An earlier version's run is marked as replaced, although it has ended.
-      if (job_.type == "sysbatch" && previous != nullptr && !previous->server_terminal())
+      if (job_.is_sysbatch() && previous != nullptr && !previous->server_terminal())
         pass_.stop({previous, being_updated});
     }
-  }
-
-  std::int32_t replacements_allowed() const {
-    if (!rollout_.governs(group_)) return std::numeric_limits<std::int32_t>::max();
-    if (is_held()) return 0;
-    if (is_canarying()) return part_.state.desired_canaries - canaries_;
-    const auto ailing = std::ranges::count_if(found_.in_place, [](const auto* alloc) { return !is_well(*alloc); });
-    return group_.update->max_parallel - in_flight_ - late_in_flight_ - recovering_ - static_cast<std::int32_t>(ailing);
   }
 
   /// Those that are not well go first. A node without room for the new version keeps the old one, and the next node
   /// is tried.
   void replace_outdated() {
-    SystemGroup::Allocs outdated = found_.outdated;
-    std::ranges::stable_partition(outdated, [](const model::Allocation* alloc) { return !is_well(*alloc); });
-    std::int32_t allowed = replacements_allowed();
-    for (const model::Allocation* alloc : outdated) {
-      if (allowed <= 0) {
+    if (found_.outdated.empty()) return;
+    AllocList present;
+    for (const auto* list : {&found_.current, &found_.in_place, &found_.outdated})
+      present.insert(present.end(), list->begin(), list->end());
+    for (const model::Allocation* alloc : found_.postponed)
+      if (is_under_way(*alloc) && !proven_.contains(alloc->node_id)) present.push_back(alloc);
+    Roster roster(snapshot_, job_, group_, Roster::Purpose::update, present);
+    if (is_deployed_) roster.add_placements(std::ssize(placed_));
+    const auto may_replace = [&](const model::Allocation& alloc) {
+      if (!rollout_.governs(group_)) return true;
+      return !is_held() && (is_canarying() ? canaries_ < part_.state.desired_canaries : roster.take(alloc).has_value());
+    };
+    for (const model::Allocation* alloc : roster.in_order(found_.outdated)) {
+      if (waiting_ > 0 || !may_replace(*alloc)) {
         ++waiting_;
         ++updates_.ignore;
         continue;
@@ -141,16 +128,17 @@ class SystemGroupPass {
       const SlotIndex slot = pass_.cluster().find(alloc->node_id);
       pass_.stop({alloc, being_updated});
       if (is_excluded(slot) && !is_canarying()) {
+        roster.leave_out(*alloc);
         ++updates_.stop;
         continue;
       }
       if (!place(slot, alloc, is_canarying())) {
         pass_.unstop(*alloc);
+        roster.leave_out(*alloc);
         ++without_room_;
         ++updates_.ignore;
         continue;
       }
-      --allowed;
       ++updates_.destructive_update;
       if (is_canarying()) ++updates_.canary;
     }
@@ -171,7 +159,7 @@ class SystemGroupPass {
     }
     placed_.push_back({pass_.out().plan.placements.size() - 1, as_canary});
     if (as_canary) ++canaries_;
-    if (is_deployed_) ++(proven_.contains(pass_.cluster().node(slot).id) ? recovering_ : in_flight_);
+    if (is_deployed_ && !proven_.contains(pass_.cluster().node(slot).id)) ++in_flight_;
     return true;
   }
 
@@ -211,9 +199,7 @@ class SystemGroupPass {
   bool has_unhealthy_ = false;         // the deployment is about to fail
   std::set<std::string_view> proven_;  // nodes on which an allocation of the deployment has been healthy
   // Numbers of nodes.
-  std::int32_t in_flight_ = 0;       // have an allocation of the deployment, and are not proven yet
-  std::int32_t late_in_flight_ = 0;  // the same outside a deployment
-  std::int32_t recovering_ = 0;      // are proven, and their allocation is starting again
+  std::int32_t in_flight_ = 0;  // have an allocation of the deployment, and are not proven yet
   std::int32_t canaries_ = 0;
   std::int32_t waiting_ = 0;  // run an older version, and their turn has not come
   std::int32_t without_room_ = 0;

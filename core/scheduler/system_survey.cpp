@@ -15,7 +15,7 @@ class SystemSurvey {
  public:
   SystemSurvey(Pass& pass, const state::State& snapshot, const model::Evaluation& eval, const model::Job& job,
                WallTime now)
-      : pass_(pass), snapshot_(snapshot), eval_(eval), job_(job), now_(now), is_sysbatch_(job.type == "sysbatch") {}
+      : pass_(pass), snapshot_(snapshot), eval_(eval), job_(job), now_(now), is_sysbatch_(job.is_sysbatch()) {}
 
   std::map<std::string_view, SystemGroup> run() {
     for (const model::TaskGroup& group : job_.task_groups)
@@ -63,7 +63,7 @@ class SystemSurvey {
     const bool silent = down || node->status == model::NodeStatus::disconnected;
     const bool wanted = group != nullptr && node != nullptr && wants_pool(job_, node->node_pool) &&
                         wants_datacenter(job_, node->datacenter);
-    const bool migrates = alloc.desired_transition.migrate.value_or(false);
+    const bool migrates = alloc.is_migrating();
     if (silent && (!wanted || migrates || !is_waited_for(alloc, *group->spec, down)))
       return stop(group, alloc, lost_with_node, model::ClientStatus::lost);
     if (!wanted) return stop(group, alloc, not_needed);

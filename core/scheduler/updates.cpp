@@ -1,5 +1,6 @@
 #include "core/scheduler/updates.hpp"
 
+#include "core/scheduler/roster.hpp"
 #include "core/scheduler/update_rule.hpp"
 
 namespace core::scheduler {
@@ -16,14 +17,12 @@ Updates::Updates(const model::Job& job, const model::TaskGroup& group, const Ins
 void Updates::add(std::int32_t index, const Claim& holder, Reconciled& out) {
   model::DesiredUpdates& counts = out.updates[group_.name];
   const bool fits_in_place = in_place_.contains(index);
-  const bool needs_another = outdated_.contains(index) || (fits_in_place && holder.index != index);
-  // It is listed as running until this plan marks it unknown, but the update must count it as missing.
-  const bool only_seems_well =
-      (holder.standing == Standing::away || holder.standing == Standing::cut_off) && is_well(*holder.alloc);
+  const bool needs_another = outdated_.contains(index) || (fits_in_place && holder.index != index) ||
+                             (replaces_failed_ && holder.standing == Standing::failed && is_older(*holder.alloc, job_));
   if (forbids_replacement(holder)) {
     // The allocation either reconnects, or repair replaces it once it is lost.
     if (needs_another || (fits_in_place && holder.standing == Standing::cut_off)) ++count_;
-    if (!only_seems_well) staying_.push_back(holder.alloc);
+    staying_.push_back(holder.alloc);
     ++counts.ignore;
   } else if (needs_another) {
     to_replace_.push_back(holder.alloc);
@@ -35,28 +34,32 @@ void Updates::add(std::int32_t index, const Claim& holder, Reconciled& out) {
     ++counts.in_place_update;
     ++count_;
   } else {
-    if (!only_seems_well) staying_.push_back(holder.alloc);
+    staying_.push_back(holder.alloc);
     ++counts.ignore;
   }
 }
 
 void Updates::replace(const Rollout& rollout, const Rollout::Part& part, std::int32_t starting, Reconciled& out) {
   // Allocations that were disconnected during a successful deployment are updated without a new deployment.
-  std::size_t going = to_replace_.size();
-  if (!rollout.has_succeeded()) {
-    const std::int32_t allowed = rollout.may_change(group_, part, staying_, !to_replace_.empty()) - starting;
-    going = rollout.first_to_go(group_, staying_, to_replace_, allowed);
+  AllocList going;
+  if (rollout.has_succeeded() || !rollout.governs(group_)) {
+    going = to_replace_;
+  } else if (rollout.goes_on(part) && !to_replace_.empty()) {
+    AllocList holders = staying_;
+    holders.insert(holders.end(), to_replace_.begin(), to_replace_.end());
+    Roster roster(rollout.snapshot(), job_, group_, Roster::Purpose::update, holders);
+    roster.add_placements(starting);
+    going = roster.take_some(to_replace_);
   }
-  for (std::size_t i = 0; i < going; ++i) {
-    const model::Allocation* const alloc = to_replace_[i];
+  for (const model::Allocation* const alloc : going) {
     out.destructive.push_back({.group = &group_,
                                .name = model::alloc_name(job_.id, group_.name, instance_of_.at(alloc->id)),
                                .previous = alloc,
                                .stop_previous = being_updated});
   }
   model::DesiredUpdates& counts = out.updates[group_.name];
-  counts.destructive_update += going;
-  counts.ignore += to_replace_.size() - going;
+  counts.destructive_update += going.size();
+  counts.ignore += to_replace_.size() - going.size();
 }
 
 }  // namespace core::scheduler

@@ -19,6 +19,8 @@ class Updates {
   /// The instances whose holders need a destructive update.
   const std::set<std::int32_t>& outdated() const { return outdated_; }
 
+  /// Makes add() also update the failed holders of older versions, which would otherwise be waited for in vain.
+  void replace_failed() { replaces_failed_ = true; }
   /// Adds a holder that repair does not replace, and updates it in place if possible.
   void add(std::int32_t index, const Claim& holder, Reconciled& out);
   /// Replaces as many of the added holders as currently allowed. `starting` is the number of allocations that this pass
@@ -38,6 +40,7 @@ class Updates {
   // the instance index of each allocation in `to_replace_`, by allocation ID
   std::map<std::string_view, std::int32_t> instance_of_;
   std::int32_t count_ = 0;
+  bool replaces_failed_ = false;
 };
 
 }  // namespace core::scheduler

@@ -147,29 +147,28 @@ void Apply::put_alloc(std::shared_ptr<model::Allocation> alloc, const Ref<model:
     const model::Node* const node = node_row != nullptr ? node_row->value.get() : nullptr;
     note_serving({alloc, model::serving_of(*before, node), model::serving_of(*alloc, node)});
   }
+  for (const model::ServiceInstance& service : alloc->services)
+    if (before != nullptr && model::listing_of(*before, service) != model::listing_of(*alloc, service))
+      touch(watch::serving(alloc->namespace_, service.name));
   tables_.put(Ref<model::Allocation>(std::move(alloc)));
 }
 
 // No table's index changes here, because older servers must reach the same state. Readers use the rows' indexes.
 void Apply::note_serving(ServingChange change) {
   if (change.from == change.to) return;
-  if (change.from == model::Serving::serving || change.to == model::Serving::serving)
-    for (const model::ServiceInstance& service : change.alloc->services)
-      touch(watch::serving(change.alloc->namespace_, service.name));
   applied_.serving.push_back(std::move(change));
 }
 
 void Apply::note_reachability(const std::string& node_id, const model::Node* after) {
   const auto* const row = tables_.rows<Nodes>().find(node_id);
   const model::Node* const before = row != nullptr ? row->value.get() : nullptr;
-  if (before != nullptr && after != nullptr && model::is_unresponsive(*before) != model::is_unresponsive(*after))
-    for_each_prefixed(tables_.allocs_by_node(), pair_key(node_id, ""), [&](const Ref<model::Allocation>& alloc) {
-      for (const model::ServiceInstance& service : alloc->services)
-        touch(watch::serving(alloc->namespace_, service.name));
-      return true;
-    });
-  if (model::is_reachable(before) == model::is_reachable(after)) return;
+  const auto reach = [](const model::Node* node) {
+    return std::pair(model::is_reachable(node), node != nullptr && model::is_unresponsive(*node));
+  };
+  if (reach(before) == reach(after)) return;
   for_each_prefixed(tables_.allocs_by_node(), pair_key(node_id, ""), [&](const Ref<model::Allocation>& alloc) {
+    for (const model::ServiceInstance& service : alloc->services)
+      touch(watch::serving(alloc->namespace_, service.name));
     note_serving({alloc, model::serving_of(*alloc, before), model::serving_of(*alloc, after)});
     return true;
   });

@@ -6,7 +6,7 @@ namespace core::state {
 namespace {
 
 bool is_due_for_change(const model::Allocation& alloc, const model::Job& job) {
-  return alloc.server_terminal() || alloc.desired_transition.migrate.value_or(false) || alloc.job == nullptr ||
+  return alloc.server_terminal() || alloc.is_migrating() || alloc.job == nullptr ||
          alloc.job->create_index != job.create_index || alloc.job->version != job.version;
 }
 
@@ -23,7 +23,7 @@ bool is_on_awaited_node(const State& state, const model::Allocation& alloc) {
 
 Ref<model::Allocation> awaited_alloc_of(const State& state, const model::Job& job) {
   Ref<model::Allocation> found;
-  if (job.type == "system" || job.type == "sysbatch") return found;
+  if (job.is_per_node()) return found;
   state.allocs_of_job(job.namespace_, job.id, [&](const Ref<model::Allocation>& alloc) {
     if (!alloc->client_terminal() && is_due_for_change(*alloc, job) && is_on_awaited_node(state, *alloc)) found = alloc;
     return found == nullptr;

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <utility>
 
+#include "core/model/volume_use.hpp"
 #include "core/state/tables.hpp"
 
 namespace core::state {
@@ -45,7 +45,7 @@ std::vector<std::string> age_keys(const JobRows& rows, const std::string& key) {
   for (const auto& eval : rows.evals) {
     newest = std::max(newest, eval->modify_time);
     if (staying.contains(eval->id)) continue;
-    const Aging kind = eval->type == "batch" ? Aging::batch_evals : Aging::other_evals;
+    const Aging kind = model::job_type(eval->type) == model::JobType::batch ? Aging::batch_evals : Aging::other_evals;
     std::int64_t& oldest = times.try_emplace(kind, eval->modify_time).first->second;
     oldest = std::min(oldest, eval->modify_time);
   }
@@ -54,12 +54,6 @@ std::vector<std::string> age_keys(const JobRows& rows, const std::string& key) {
   std::vector<std::string> out;
   for (const auto& [kind, time] : times) out.push_back(age_prefix(kind, time) + key);
   return out;
-}
-
-bool runs_a_csi_plugin(const model::Job& job) {
-  return std::ranges::any_of(job.task_groups, [](const model::TaskGroup& group) {
-    return std::ranges::any_of(group.tasks, [](const model::Task& task) { return task.csi_plugin_config.has_value(); });
-  });
 }
 
 }  // namespace
@@ -78,7 +72,8 @@ ColdTables& ColdTables::operator=(ColdTables&& other) noexcept = default;
 ColdTables::~ColdTables() = default;
 
 bool ColdTables::can_hold(const JobRows& rows) {
-  if (rows.job->status != model::JobStatus::dead || (!rows.job->stop && runs_a_csi_plugin(*rows.job))) return false;
+  if (rows.job->status != model::JobStatus::dead || (!rows.job->stop && model::runs_csi_plugin(*rows.job)))
+    return false;
   const auto id_of = [](const Ref<model::Evaluation>& eval) -> const std::string& { return eval->id; };
   return std::ranges::all_of(rows.evals, [](const auto& eval) { return eval->terminal(); }) &&
          std::ranges::all_of(rows.allocs, [&](const auto& alloc) {

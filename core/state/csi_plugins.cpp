@@ -32,7 +32,7 @@ void add_instance(CsiPlugin& plugin, const Ref<model::Node>& node, const model::
 }
 
 std::int64_t expected_of(const State& state, const model::Job& job, const model::TaskGroup& group) {
-  if (job.type != "system") return group.count.value_or(1);
+  if (!job.is_system()) return group.count.value_or(1);
   const auto summary = state.job_summary(job.namespace_, job.id);
   if (summary == nullptr || !summary->summary.contains(group.name)) return 0;
   const model::TaskGroupSummary& counts = summary->summary.at(group.name);

@@ -13,8 +13,9 @@ namespace {
 
 using model::DeploymentStatus;
 
-bool has_health(const model::Allocation& alloc) { return alloc.deployment_status && alloc.deployment_status->healthy; }
-bool is_healthy(const model::Allocation& alloc) { return has_health(alloc) && *alloc.deployment_status->healthy; }
+bool is_healthy(const model::Allocation& alloc) {
+  return alloc.health().has_value() && *alloc.deployment_status->healthy;
+}
 
 }  // namespace
 
@@ -88,7 +89,8 @@ void Apply::mark_changed(model::Deployment& deployment) {
 void Apply::count_in_deployment(const model::Allocation* before, const model::Allocation& alloc) {
   if (alloc.deployment_id.empty()) return;
   const bool placed = before == nullptr || before->deployment_id != alloc.deployment_id;
-  const bool heard = has_health(alloc) && (placed || !has_health(*before) || is_healthy(*before) != is_healthy(alloc));
+  const bool heard = alloc.health().has_value() &&
+                     (placed || !before->health().has_value() || is_healthy(*before) != is_healthy(alloc));
   if (!placed && !heard) return;
   model::Deployment* const deployment = deployment_of(alloc.deployment_id);
   if (deployment == nullptr) return;
@@ -101,7 +103,8 @@ void Apply::count_in_deployment(const model::Allocation* before, const model::Al
     group.placed_canaries.push_back(alloc.id);
   const bool healthy = heard && is_healthy(alloc);
   if (heard) {
-    if (!placed && has_health(*before)) --(is_healthy(*before) ? group.healthy_allocs : group.unhealthy_allocs);
+    if (!placed && before->health().has_value())
+      --(is_healthy(*before) ? group.healthy_allocs : group.unhealthy_allocs);
     ++(healthy ? group.healthy_allocs : group.unhealthy_allocs);
   }
   const bool begins = placed && !group.require_progress_by.is_set();

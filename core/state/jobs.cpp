@@ -38,7 +38,7 @@ bool is_token_used(const Tables& tables, const model::Job& job) {
 
 model::JobStatus status_of(const model::Job& job, const JobUse& use, bool eval_deleted) {
   using model::JobStatus;
-  if (job.type == "system" || job.is_periodic() || job.is_parameterized())
+  if (job.is_system() || job.is_periodic() || job.is_parameterized())
     return job.stop ? JobStatus::dead : JobStatus::running;
   if (use.live_allocs > 0) return JobStatus::running;
   if (use.live_evals > 0) return JobStatus::pending;

@@ -17,9 +17,7 @@ std::shared_ptr<T> unpack_row(std::string_view bytes) {
 
 }  // namespace
 
-bool has_ended(const model::Job& dead_job) {
-  return dead_job.stop || dead_job.type == "batch" || dead_job.type == "sysbatch";
-}
+bool has_ended(const model::Job& dead_job) { return dead_job.stop || dead_job.runs_to_completion(); }
 
 PackedJob::PackedJob(const JobRows& rows) : job_modify_index_(rows.job->modify_index) {
   check(rows.job->status == model::JobStatus::dead, "only dead jobs are packed");

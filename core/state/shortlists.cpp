@@ -5,6 +5,7 @@
 
 #include "core/model/host_ports.hpp"
 #include "core/model/serving.hpp"
+#include "core/model/volume_use.hpp"
 #include "core/state/cold_tables.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/schema.hpp"
@@ -33,12 +34,6 @@ bool is_in_transition(const model::Allocation& alloc) {
                                       std::ranges::any_of(alloc.task_states, [](const auto& task) {
                                         return task.second.restart_max_parallel > 0;
                                       }));
-}
-
-bool runs_csi_plugin(const model::Job& job) {
-  return std::ranges::any_of(job.task_groups, [](const model::TaskGroup& group) {
-    return std::ranges::any_of(group.tasks, [](const model::Task& task) { return task.csi_plugin_config.has_value(); });
-  });
 }
 
 GroupTotals totals_of(const Ref<model::Allocation>& alloc) {
@@ -172,6 +167,9 @@ void Shortlists::add_use(const std::string& node_id, const NodeUse& more, const 
 void Shortlists::change(const Ref<model::Evaluation>& before, const Ref<model::Evaluation>& after) {
   relist(live_evals_, (after != nullptr ? after : before)->id, before, after,
          [](const model::Evaluation& eval) { return !eval.terminal(); });
+  relist(retry_evals_, (after != nullptr ? after : before)->id, before, after, [](const model::Evaluation& eval) {
+    return eval.status == model::EvalStatus::pending && eval.triggered_by == model::EvalTrigger::failed_follow_up;
+  });
   if (have_same_creation(before, after)) return;
   if (after != nullptr) count(*after, 1);
   if (before != nullptr) count(*before, -1);
@@ -197,10 +195,9 @@ void Shortlists::count_cold(const JobRows& rows, std::int64_t more) {
 
 void Shortlists::change(const Ref<model::Job>& before, const Ref<model::Job>& after) {
   const std::string key = Jobs::key(after != nullptr ? *after : *before);
-  relist(per_node_jobs_, key, before, after,
-         [](const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; });
+  relist(per_node_jobs_, key, before, after, [](const model::Job& job) { return job.is_per_node(); });
   relist(periodic_jobs_, key, before, after, [](const model::Job& job) { return job.is_periodic(); });
-  relist(csi_plugin_jobs_, key, before, after, runs_csi_plugin);
+  relist(csi_plugin_jobs_, key, before, after, model::runs_csi_plugin);
   if (before != nullptr) {
     scaled_jobs_.erase(key);
     jobs_by_change_.erase(change_key(before->modify_index) + key);

@@ -54,6 +54,8 @@ class Shortlists {
   const List<model::Allocation>& ended_allocs() const { return ended_allocs_; }
   bool has_ended_allocs(std::string_view eval_id) const { return ended_by_eval_.contains(eval_id); }
   const List<model::Evaluation>& live_evals() const { return live_evals_; }
+  /// The pending evaluations that repeat a failed one.
+  const List<model::Evaluation>& retry_evals() const { return retry_evals_; }
   /// System and sysbatch jobs.
   const List<model::Job>& per_node_jobs() const { return per_node_jobs_; }
   const List<model::Job>& periodic_jobs() const { return periodic_jobs_; }
@@ -110,6 +112,7 @@ class Shortlists {
   List<model::Allocation> ended_allocs_;
   PersistentMap<std::int64_t> ended_by_eval_;
   List<model::Evaluation> live_evals_;
+  List<model::Evaluation> retry_evals_;
   List<model::Job> per_node_jobs_;
   List<model::Job> periodic_jobs_;
   List<model::Job> csi_plugin_jobs_;

@@ -5,6 +5,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/artifact/url.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace io_sim::engine {
 
@@ -29,8 +30,7 @@ Reply refusal(std::uint16_t status, const std::string& message) {
 }
 
 std::string text_of(const boost::json::object& object, std::string_view key) {
-  const auto* const value = object.if_contains(key);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
+  return core::describe::LooseJson(object, key).text();
 }
 
 std::vector<std::string> texts_of(const boost::json::object& object, std::string_view key) {

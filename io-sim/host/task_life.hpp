@@ -69,6 +69,7 @@ struct TaskLife {
   core::Duration prints_every{};                // the interval at which the line repeats
   std::map<std::string, std::string> writes{};  // files written at startup, by path in the allocation directory
   std::optional<CheckFailure> check_failure{};  // the latest one that was injected
+  bool is_standby = false;                      // it answers the path /primary with 503
 
   bool is_ended_by(std::int32_t signal) const;
   bool is_healthy(core::Duration age) const;

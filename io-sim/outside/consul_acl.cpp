@@ -4,15 +4,10 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/base/base64.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace io_sim {
 namespace {
-
-std::string text_at_pointer(const boost::json::value& value, std::string_view pointer) {
-  boost::system::error_code missing;
-  const boost::json::value* const found = value.find_pointer(pointer, missing);
-  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
-}
 
 core::world::HttpAnswered denied_by_consul(const char* why) { return {.status = 403, .body = why}; }
 
@@ -25,15 +20,17 @@ const ConsulAcl::Token* ConsulAcl::find(const std::string& secret) const {
 
 // The JWT's signature is not verified here, because the simulator's checkers verify keys separately.
 core::world::HttpAnswered ConsulAcl::log_in(const boost::json::object& body) {
-  const std::string jwt = text_at_pointer(body, "/BearerToken");
+  const std::string jwt = core::describe::LooseJson(body).at("/BearerToken").text();
   const std::size_t begin = jwt.find('.') + 1;
   boost::system::error_code error;
   const boost::json::value claims =
       boost::json::parse(core::base::from_base64url(jwt.substr(begin, jwt.rfind('.') - begin)).value_or(""), error);
-  if (text_at_pointer(claims, "/aud") != "consul.io") return denied_by_consul("invalid audience");
+  if (core::describe::LooseJson(claims).at("/aud").text() != "consul.io") return denied_by_consul("invalid audience");
   const std::string secret = name_ + "-token-" + std::to_string(tokens_.size());
-  tokens_[secret] = {text_at_pointer(claims, "/nomad_allocation_id"), text_at_pointer(claims, "/nomad_service"),
-                     text_at_pointer(claims, "/nomad_task"), text_at_pointer(body, "/Meta/node_id")};
+  tokens_[secret] = {core::describe::LooseJson(claims).at("/nomad_allocation_id").text(),
+                     core::describe::LooseJson(claims).at("/nomad_service").text(),
+                     core::describe::LooseJson(claims).at("/nomad_task").text(),
+                     core::describe::LooseJson(body).at("/Meta/node_id").text()};
   return {.status = 200, .body = boost::json::serialize(boost::json::object{{"SecretID", secret}})};
 }
 
@@ -49,7 +46,8 @@ std::optional<core::world::HttpAnswered> ConsulAcl::answer(const core::world::Ca
   token.was_shown = true;
   if (path == "/v1/acl/logout") token.is_logged_out = true;
   if (path.starts_with("/v1/acl/")) return core::world::HttpAnswered{.status = 200, .body = "{}"};
-  if (registers && text_at_pointer(body, "/Name") != token.service) return denied_by_consul("Permission denied");
+  if (registers && core::describe::LooseJson(body).at("/Name").text() != token.service)
+    return denied_by_consul("Permission denied");
   return std::nullopt;
 }
 

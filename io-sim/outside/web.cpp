@@ -25,7 +25,7 @@ world::HttpAnswered unanswered(world::WorkToken token, const std::string& host, 
 enum class Listening { nobody, unhealthy, healthy };
 
 // Tasks of one allocation may share a port. The port is unhealthy if any of them is.
-Listening listening_at(const AgentLink& link, const std::string& address) {
+Listening listening_at(const AgentLink& link, const std::string& address, std::string_view path = {}) {
   const auto at = core::Address::parse(address, 80);
   if (!at) return Listening::nobody;
   const auto node = link.world().node_at(*at);
@@ -39,7 +39,7 @@ Listening listening_at(const AgentLink& link, const std::string& address) {
   Listening out = Listening::nobody;
   for (const auto& [key, task] : host.tasks()) {
     if (!listens(key, task)) continue;
-    if (!task.is_healthy(link.now())) return Listening::unhealthy;
+    if (!task.is_healthy(link.now()) || (task.life.is_standby && path == "/primary")) return Listening::unhealthy;
     out = Listening::healthy;
   }
   return out;
@@ -81,8 +81,9 @@ bool call_agent(AgentLink& link, const world::CallHttp& call) {
 }
 
 bool call_task(AgentLink& link, const world::CallHttp& call) {
-  link.call(http_call(link, std::nullopt, call, [&link, token = call.token, host = host_and_target(call.url).first] {
-    const Listening listening = listening_at(link, host);
+  link.call(http_call(link, std::nullopt, call, [&link, token = call.token, url = call.url] {
+    const auto [host, path] = host_and_target(url);
+    const Listening listening = listening_at(link, host, path);
     if (listening == Listening::nobody) return unanswered(token, host, {});
     return world::HttpAnswered{.token = token, .status = std::uint16_t(listening == Listening::healthy ? 200 : 503)};
   }));

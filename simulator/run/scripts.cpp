@@ -137,6 +137,8 @@ io_sim::TaskLife Scripts::life_of(NodeId node, const io_sim::Launch& launch) {
   life.survives &= ~bits_of({task.kill_signal});
   if (const TaskPlan* const plan = plan_of(task)) draw_life(life, *plan, chances_[node], starts_[{node, launch.key}]++);
   if (is_generated(scenario_, task.job)) behave(life, generated::behaviour_of(launch.env));
+  const auto index = launch.env.find("NOMAD_ALLOC_INDEX");
+  life.is_standby = is_generated(scenario_, task.job) && index != launch.env.end() && index->second != "0";
   return life;
 }
 

@@ -1,9 +1,9 @@
 // `nomad check` reports an agent's health as an exit code for monitoring systems.
-#include <charconv>
 
 #include <fmt/format.h>
 
 #include "agent/cli/call.hpp"
+#include "core/base/text.hpp"
 #include "core/describe/text.hpp"
 
 namespace agent::cli {
@@ -14,12 +14,6 @@ constexpr int passing = 0, warning = 1, critical = 2;
 int is_critical(Call& call, const std::string& why) {
   call.output(why);
   return critical;
-}
-
-std::optional<std::int64_t> figure(const std::string& words) {
-  std::int64_t out = 0;
-  const auto [end, error] = std::from_chars(words.data(), words.data() + words.size(), out);
-  return error == std::errc{} && end == words.data() + words.size() ? std::optional(out) : std::nullopt;
 }
 
 int check_client(Call& call, const Json& client, std::int64_t min_servers) {
@@ -49,7 +43,7 @@ int agent_check(Call& call) {
   if (!self) return is_critical(call, "unable to query agent info: " + self.error().text);
   const Json& stats = at(*self, "stats");
   if (has(stats, "nomad")) {
-    const auto peers = figure(text(at(stats, {"raft", "num_peers"})));
+    const auto peers = core::base::parse_number<std::int64_t>(text(at(stats, {"raft", "num_peers"})));
     if (!peers) return is_critical(call, "unable to get known peers");
     if (*peers < min_peers)
       return is_critical(call,

@@ -29,8 +29,11 @@ std::set<std::string> reasons_not_to_serve(const Json& alloc) {
   if (status == "tasks-not-running") return {"main tasks are not up"};
   std::set<std::string> out;
   for (const Json& check : items(alloc, "UnhealthyChecks"))
-    out.insert(fmt::format(R"(check "{}" of service "{}" {})", text(check, "Check"), text(check, "Service"),
-                           truth(check, "Pending") ? "has not passed yet" : "fails"));
+    if (status != "serving" && !truth(check, "Ignored"))
+      out.insert(fmt::format(R"(check "{}" of service "{}" {})", text(check, "Check"), text(check, "Service"),
+                             truth(check, "Pending")    ? "has not passed yet"
+                             : truth(check, "Flapping") ? "is flapping"
+                                                        : "fails"));
   return out;
 }
 

@@ -1,26 +1,19 @@
 // Implements `nomad job revert`, `job scale`, `job eval`, `system gc` and `system reconcile summaries`.
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 
 #include "agent/cli/commands.hpp"
 #include "agent/cli/jobs/monitor.hpp"
 #include "agent/cli/lookup.hpp"
+#include "core/base/text.hpp"
 
 namespace agent::cli {
 namespace {
 
-std::optional<std::int64_t> whole_number(std::string_view words) {
-  std::int64_t out = 0;
-  const char* const end = words.data() + words.size();
-  const auto [stop, error] = std::from_chars(words.data(), end, out);
-  return error == std::errc{} && stop == end && !words.empty() ? std::optional(out) : std::nullopt;
-}
-
 /// Returns the job version that `wanted` specifies as a number or a tag name. Returns the exit code on error.
 std::expected<std::int64_t, int> version_of(Call& call, const std::string& job, const std::string& wanted) {
-  if (const auto number = whole_number(wanted)) return *number;
+  if (const auto number = core::base::parse_number<std::int64_t>(wanted)) return *number;
   auto answer = call.api().get("/v1/job/" + url_escaped(job) + "/versions");
   if (!answer) return std::unexpected(call.fail("Error retrieving job versions: " + answer.error().text));
   for (const auto& version : items(*answer, "Versions"))
@@ -76,7 +69,7 @@ int job_scale(Call& call) {
   if (!call.parse()) return call.exit();
   if (call.args.size() < 2 || call.args.size() > 3)
     return call.usage("This command takes two or three arguments: <job> [<group>] <count>");
-  const auto count = whole_number(call.args.back());
+  const auto count = core::base::parse_number<std::int64_t>(call.args.back());
   if (!count) return call.usage(fmt::format("count {} is not an integer", quoted(call.args.back())));
   const auto job = find_job(call, trimmed(call.args[0]));
   if (!job) return job.error();

@@ -51,7 +51,8 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
   if (!summary) return call.fail("Error querying job summary: " + summary.error().text);
   JobParts parts{.job = std::move(*job), .summary = std::move(*summary)};
   // HashiCorp's agents lack this route, and the other sections do not need it.
-  const auto health = call.api().get("/v1/jobs/health", {{"job", id}, {"namespace", text(parts.job, "Namespace")}});
+  const auto health =
+      call.api().get("/v1/jobs/health", {{"job", id}, {"namespace", text(parts.job, "Namespace")}, {"waits", "true"}});
   std::string failure;
   const auto read = [&](Json& into, const std::string& path, const char* what, const Query& query = {}) {
     auto answer = call.api().get(path, query);

@@ -87,7 +87,11 @@ std::string format_job_problems(const Json& health, const Style& style) {
     out += "\n" + problem_heading(first, rest, style) + problem_line(text(first, "Cause")) +
            problem_details(cause, style) + problem_line(text(first, "Advice"));
   }
-  return out.empty() ? "" : "\n" + style.paint.bold("Problems") + out;
+  if (!out.empty()) out.insert(0, "\n" + style.paint.bold("Problems"));
+  if (!items(health, "Waits").empty()) out += (out.empty() ? "\n" : "\n\n") + style.paint.bold("Waiting");
+  for (const Json& wait : items(health, "Waits"))
+    out += problem_line(fmt::format("Group \"{}\": {}", text(wait, "Group"), text(wait, "Reason")));
+  return out;
 }
 
 std::string format_root_causes(const Json& causes, const Style& style) {

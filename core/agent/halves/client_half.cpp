@@ -1,7 +1,6 @@
 #include "core/agent/halves/client_half.hpp"
 
 #include <concepts>
-#include <vector>
 
 namespace core::agent {
 

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "core/base/address.hpp"
+#include "core/base/backoff.hpp"
 #include "core/base/time.hpp"
 
 namespace core::agent {
@@ -21,7 +22,7 @@ class RefusedBy {
   void refused(Now now, const Address& peer, std::string why) {
     if (peers_.size() >= most_kept) peers_.clear();
     Peer& one = peers_[peer];
-    one.pause = one.pause == Duration{} ? first_pause : std::min(2 * one.pause, longest_pause);
+    one.pause = base::Backoff{first_pause, longest_pause}.next(one.pause);
     one.until = now.instant + one.pause;
     one.why = std::move(why);
   }

@@ -1,8 +1,6 @@
 // Handles TLS and plaintext RPC connections, and switches between them while calls are in flight.
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "core/agent/rpc/transport.hpp"
 
 namespace core::agent {

@@ -12,6 +12,7 @@
 
 #include "core/base/base64.hpp"
 #include "core/base/utf8.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::agent {
 namespace {
@@ -28,22 +29,8 @@ std::string closing(std::uint16_t code, std::string why) {
   return {std::string{static_cast<char>(code >> 8), static_cast<char>(code & 255)} + why.substr(0, max_close_reason)};
 }
 
-const json::value* member_of(const json::value& value, std::string_view name) {
-  return value.is_object() ? value.get_object().if_contains(name) : nullptr;
-}
-std::string text_in(const json::value& value, std::string_view name) {
-  const json::value* const found = member_of(value, name);
-  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
-}
-bool flag_in(const json::value& value, std::string_view name) {
-  const json::value* const found = member_of(value, name);
-  return found != nullptr && found->is_bool() && found->get_bool();
-}
 std::uint16_t size_in(const json::value& value, std::string_view name) {
-  const json::value* const found = member_of(value, name);
-  return found != nullptr && found->is_int64() && found->get_int64() > 0
-             ? static_cast<std::uint16_t>(std::min<std::int64_t>(found->get_int64(), 65535))
-             : 0;
+  return static_cast<std::uint16_t>(std::clamp<std::int64_t>(describe::LooseJson(value, name).number(), 0, 65535));
 }
 
 // Returns a close message with Nomad's code if the exec request is rejected.
@@ -94,15 +81,15 @@ void ExecSessions::on(Turn& turn, const CallerSent& sent) {
   if (sent.message.empty()) return client_.feed(turn, world::SendToSession{id, "", false});
   json::error_code error;
   const json::value said = json::parse(sent.message, error);
-  const json::value* const input = member_of(said, "stdin");
-  const auto bytes = input == nullptr ? std::nullopt : base::from_base64(text_in(*input, "data"));
+  const json::value* const input = describe::LooseJson(said).object().if_contains("stdin");
+  const auto bytes = input == nullptr ? std::nullopt : base::from_base64(describe::LooseJson(*input, "data").text());
   if (error || !said.is_object() || (input != nullptr && !bytes)) {
     replies_.stream(turn, sent.caller, closing(close_internal_error, "invalid exec message"), false);
     return close(turn, id);
   }
-  if (const json::value* const size = member_of(said, "tty_size"))
+  if (const json::value* const size = describe::LooseJson(said).object().if_contains("tty_size"))
     client_.feed(turn, world::ResizeSession{id, size_in(*size, "height"), size_in(*size, "width")});
-  const bool ends = input != nullptr && flag_in(*input, "close");
+  const bool ends = input != nullptr && describe::LooseJson(*input, "close").is_true();
   if (input != nullptr && (!bytes->empty() || ends)) client_.feed(turn, world::SendToSession{id, *bytes, ends});
   if (input == nullptr || bytes->empty()) replies_.stream(turn, sent.caller, "", true);
 }

@@ -12,7 +12,6 @@
 #include "core/agent/world_calls.hpp"
 #include "core/base/utf8.hpp"
 #include "core/describe/json.hpp"
-#include "core/describe/text.hpp"
 
 namespace core::agent {
 namespace {

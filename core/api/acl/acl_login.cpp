@@ -4,14 +4,12 @@
 // arrives. No state is kept between the two OIDC steps: the secrets are derived from the client's nonce and a secret of
 // this server.
 #include <algorithm>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
-#include <boost/json/parse.hpp>
 
 #include "core/api/acl/acl_shapes.hpp"
 #include "core/api/acl/client_assertion.hpp"
@@ -22,6 +20,7 @@
 #include "core/base/url.hpp"
 #include "core/crypto/seal.hpp"
 #include "core/crypto/signature.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::api {
 namespace {
@@ -34,11 +33,6 @@ constexpr std::string_view discovery_path = "/.well-known/openid-configuration";
 
 template <class T>
 using Known = std::expected<T, Outcome>;
-
-std::string text_in(const json::object& object, std::string_view name) {
-  const json::value* const found = object.if_contains(name);
-  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
-}
 
 /// Returns the HTTP response, or an outcome that fetches it. `key` identifies the fetch within the request.
 Known<const world::HttpAnswered*> answer_to(const Call& call, world::CallHttp wanted, std::string key) {
@@ -60,9 +54,8 @@ Known<json::object> document(const Call& call, const world::CallHttp& wanted, co
   };
   if (!answer.error.empty()) return failed(answer.error);
   if (answer.status != 200) return failed(fmt::format("{} {}", answer.status, answer.body.substr(0, 200)));
-  boost::system::error_code error;
-  json::value value = json::parse(answer.body, error);
-  if (error || !value.is_object()) return failed("the response is not a JSON object");
+  json::value value = describe::parse_or_null(answer.body);
+  if (!value.is_object()) return failed("the response is not a JSON object");
   return std::move(value.get_object());
 }
 
@@ -83,11 +76,12 @@ Known<json::object> provider_of(const Call& call, const model::AuthMethodConfig&
   std::string url = config.oidc_discovery_url;
   if (url.ends_with('/')) url.pop_back();
   auto found = document(call, get(url + std::string(discovery_path), all_of(config.discovery_ca_pem)));
-  if (found && text_in(*found, "issuer") != config.oidc_discovery_url && text_in(*found, "issuer") != url)
+  if (found && describe::LooseJson(*found, "issuer").text() != config.oidc_discovery_url &&
+      describe::LooseJson(*found, "issuer").text() != url)
     return std::unexpected(
         Outcome{failure(500, fmt::format("oidc: issuer did not match the issuer returned by provider, expected \"{}\" "
                                          "got \"{}\"",
-                                         config.oidc_discovery_url, text_in(*found, "issuer")))});
+                                         config.oidc_discovery_url, describe::LooseJson(*found, "issuer").text()))});
   return found;
 }
 
@@ -107,11 +101,11 @@ Known<json::array> keys_of(const Call& call, const model::AuthMethodConfig& conf
   if (!config.jwks_url.empty()) return keys_at(call, config.jwks_url, config.jwks_ca_cert);
   auto provider = provider_of(call, config);
   if (!provider) return std::unexpected(std::move(provider.error()));
-  return keys_at(call, text_in(*provider, "jwks_uri"), all_of(config.discovery_ca_pem));
+  return keys_at(call, describe::LooseJson(*provider, "jwks_uri").text(), all_of(config.discovery_ca_pem));
 }
 
 Known<state::Ref<model::AuthMethod>> method_named(const Call& call, const json::object& body) {
-  const std::string name = text_in(body, "AuthMethodName");
+  const std::string name = describe::LooseJson(body, "AuthMethodName").text();
   if (name.empty()) return std::unexpected(Outcome{failure(400, "missing auth method name")});
   auto method = call.state().row<state::AuthMethods>(name);
   if (method == nullptr)
@@ -172,8 +166,8 @@ Known<json::object> exchange_code(Call& call, const model::AuthMethodConfig& con
   world::CallHttp in_form = get(endpoint, all_of(config.discovery_ca_pem));
   in_form.method = "POST";
   in_form.headers = {{"Content-Type", {"application/x-www-form-urlencoded"}}};
-  in_form.body = "grant_type=authorization_code&" + parameter("code", text_in(body, "Code")) + "&" +
-                 parameter("redirect_uri", text_in(body, "RedirectURI"));
+  in_form.body = "grant_type=authorization_code&" + parameter("code", describe::LooseJson(body, "Code").text()) + "&" +
+                 parameter("redirect_uri", describe::LooseJson(body, "RedirectURI").text());
   if (config.oidc_enable_pkce) in_form.body += "&" + parameter("code_verifier", secrets.verifier);
   if (config.oidc_client_assertion) return exchange_with_assertion(call, config, std::move(in_form));
   world::CallHttp in_header = in_form;
@@ -193,7 +187,7 @@ Outcome acl_login(Call& call) {
   if (!body) return body.error();
   auto method = method_named(call, *body);
   if (!method) return std::move(method.error());
-  const std::string token = text_in(*body, "LoginToken");
+  const std::string token = describe::LooseJson(*body, "LoginToken").text();
   if (token.empty()) return failure(400, "invalid login request: missing login token");
   const model::AuthMethod& by = **method;
   if (by.type != "JWT") return failure(400, fmt::format("unsupported auth-method type: {}", by.type));
@@ -210,8 +204,8 @@ Outcome acl_oidc_auth_url(Call& call) {
   auto method = method_named(call, *body);
   if (!method) return std::move(method.error());
   const model::AuthMethodConfig& config = (*method)->config;
-  const std::string back_to = text_in(*body, "RedirectURI");
-  const std::string client_nonce = text_in(*body, "ClientNonce");
+  const std::string back_to = describe::LooseJson(*body, "RedirectURI").text();
+  const std::string client_nonce = describe::LooseJson(*body, "ClientNonce").text();
   if (client_nonce.empty() || back_to.empty())
     return failure(400, "invalid OIDC auth-url request: missing client nonce or redirect URI");
   if (std::ranges::find(config.allowed_redirect_uris, back_to) == config.allowed_redirect_uris.end())
@@ -222,7 +216,7 @@ Outcome acl_oidc_auth_url(Call& call) {
   std::string scopes = "openid";
   for (const std::string& scope : config.oidc_scopes)
     if (scope != "openid") scopes += " " + scope;
-  std::string url = text_in(*provider, "authorization_endpoint");
+  std::string url = describe::LooseJson(*provider, "authorization_endpoint").text();
   url += url.find('?') == std::string::npos ? '?' : '&';
   url += parameter("client_id", config.oidc_client_id) + "&" + parameter("nonce", secrets.nonce) + "&" +
          parameter("redirect_uri", back_to) + "&response_type=code&" + parameter("scope", scopes) + "&" +
@@ -241,37 +235,38 @@ Outcome acl_oidc_complete(Call& call) {
   const model::AuthMethodConfig& config = (*method)->config;
   auto provider = provider_of(call, config);
   if (!provider) return std::move(provider.error());
-  const Secrets secrets = secrets_of(call, text_in(*body, "ClientNonce"));
-  if (text_in(*body, "State") != secrets.state) return failure(500, "no OIDC request found for client nonce");
+  const Secrets secrets = secrets_of(call, describe::LooseJson(*body, "ClientNonce").text());
+  if (describe::LooseJson(*body, "State").text() != secrets.state)
+    return failure(500, "no OIDC request found for client nonce");
   const std::string authorities = all_of(config.discovery_ca_pem);
 
-  auto answer = exchange_code(call, config, text_in(*provider, "token_endpoint"), *body, secrets);
+  auto answer = exchange_code(call, config, describe::LooseJson(*provider, "token_endpoint").text(), *body, secrets);
   if (!answer) return std::move(answer.error());
-  auto keys = keys_at(call, text_in(*provider, "jwks_uri"), authorities);
+  auto keys = keys_at(call, describe::LooseJson(*provider, "jwks_uri").text(), authorities);
   if (!keys) return std::move(keys.error());
 
   const auto refused = [](const std::string& why) {
     return failure(500, "failed to exchange token with provider: " + why);
   };
   ExpectedToken expected = expected_of(config);
-  const std::string issuer = text_in(*provider, "issuer");
+  const std::string issuer = describe::LooseJson(*provider, "issuer").text();
   if (!expected.issuers.empty() && std::ranges::find(expected.issuers, issuer) == expected.issuers.end())
     return refused(fmt::format("invalid JWT issuer: \"{}\" is not in BoundIssuer", issuer));
   expected.issuers = {issuer};
-  auto claims = claims_of(text_in(*answer, "id_token"), *keys, expected, call.now.wall);
+  auto claims = claims_of(describe::LooseJson(*answer, "id_token").text(), *keys, expected, call.now.wall);
   if (!claims) return refused(claims.error());
   if (const std::string why = why_not_for_client(*claims, config.oidc_client_id); !why.empty()) return refused(why);
-  if (text_in(*claims, "sub").empty()) return refused("the token has no subject (sub) claim");
-  if (text_in(*claims, "nonce") != secrets.nonce) return refused("the token's nonce does not match");
-  const std::string about_user = text_in(*provider, "userinfo_endpoint");
+  if (describe::LooseJson(*claims, "sub").text().empty()) return refused("the token has no subject (sub) claim");
+  if (describe::LooseJson(*claims, "nonce").text() != secrets.nonce) return refused("the token's nonce does not match");
+  const std::string about_user = describe::LooseJson(*provider, "userinfo_endpoint").text();
   if (!config.oidc_disable_user_info && !about_user.empty()) {
     world::CallHttp ask = get(about_user, authorities);
-    ask.headers = {{"Authorization", {"Bearer " + text_in(*answer, "access_token")}}};
+    ask.headers = {{"Authorization", {"Bearer " + describe::LooseJson(*answer, "access_token").text()}}};
     auto user = document(call, ask);
     if (!user) return std::move(user.error());
     // Compare the subjects, because the access token may have been swapped for another user's (OpenID Connect Core
     // 5.3.2).
-    if (text_in(*user, "sub") != text_in(*claims, "sub"))
+    if (describe::LooseJson(*user, "sub").text() != describe::LooseJson(*claims, "sub").text())
       return failure(500, "failed to retrieve the user info claims: the subject (sub) does not match the ID token");
     for (const auto& [name, value] : *user)
       if (name != "iss" && name != "sub") (*claims)[name] = value;

@@ -1,6 +1,5 @@
 // Routes for ACL policies and roles.
 #include <algorithm>
-#include <memory>
 #include <optional>
 #include <set>
 #include <string>

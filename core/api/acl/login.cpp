@@ -1,7 +1,6 @@
 #include "core/api/acl/login.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <cstdint>
 #include <optional>
 #include <utility>
@@ -12,6 +11,7 @@
 
 #include "core/api/call.hpp"
 #include "core/api/search/filter.hpp"
+#include "core/base/text.hpp"
 #include "core/crypto/token.hpp"
 
 namespace core::api {
@@ -92,11 +92,6 @@ std::optional<std::string> text_of_claim(const json::value& value) {
   if (value.is_double()) return std::to_string(static_cast<std::int64_t>(value.get_double()));
   if (value.is_int64() || value.is_uint64() || value.is_array()) return json::serialize(value);
   return std::nullopt;
-}
-
-std::string lower(std::string text) {
-  std::ranges::transform(text, text.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return text;
 }
 
 }  // namespace
@@ -200,7 +195,7 @@ std::expected<model::AclToken, std::string> token_by_rules(const state::State& s
   for (const auto& [name, value] : claims.at("value").as_object()) {
     const std::string key = "value." + std::string(name);
     values[key] = value.as_string();
-    lower_values[key] = lower(values[key]);
+    lower_values[key] = base::lower_case(values[key]);
   }
   model::AclToken token;
   token.type = model::client_token;

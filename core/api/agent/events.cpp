@@ -1,7 +1,6 @@
 #include "core/api/agent/events.hpp"
 
 #include <algorithm>
-#include <map>
 #include <string_view>
 #include <utility>
 #include <vector>

@@ -7,7 +7,6 @@
 
 #include "core/api/operator/root_key_steps.hpp"
 #include "core/api/routes.hpp"
-#include "core/api/variables/variable_shape.hpp"
 #include "core/base/rng.hpp"
 #include "core/describe/hash.hpp"
 #include "core/keyring/extra_claims.hpp"

@@ -13,7 +13,6 @@
 #include "core/api/creation_order.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
-#include "core/describe/json.hpp"
 #include "core/scheduler/in_service.hpp"
 #include "core/scheduler/progress.hpp"
 #include "core/server/leader/rollback.hpp"

@@ -1,5 +1,4 @@
 // Deletes evaluations while the eval broker is paused, so that operators can clear a large backlog.
-#include <algorithm>
 #include <expected>
 #include <string>
 #include <utility>

@@ -10,6 +10,7 @@
 #include "core/api/jobs/spec.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
+#include "core/describe/json.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -92,8 +93,14 @@ Outcome job_versions(Call& call) {
       if (auto all = diffs_of(versions, *with); !all.empty()) diffs = std::move(all);
     }
     json::array shown;
+    // A version is stored with the status that the job had before it. It is shown with the last one that it had itself.
+    auto newer = call.state().job(call.namespace_(), call.id);
     for (const auto& job : versions) {
       shown.push_back(job_json(*job));
+      const auto status = newer != nullptr && newer->version <= job->version + 1 ? newer->status : job->status;
+      shown.back().as_object()["Status"] =
+          describe::to_json(job->stop && job != versions.front() ? model::JobStatus::dead : status);
+      newer = job;
       // Charge twice, because the diff is about as large as the version.
       for (int times = 0; times < 2; ++times)
         if (!spend_on_json(call.budget, shown.back(), true)) return over_budget(call.budget);

@@ -4,7 +4,6 @@
 
 #include "core/api/allocs/alloc_health.hpp"
 #include "core/api/jobs/payload.hpp"
-#include "core/api/jobs/spec.hpp"
 #include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"

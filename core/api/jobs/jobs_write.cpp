@@ -25,6 +25,7 @@
 #include "core/jobspec/canonicalize.hpp"
 #include "core/jobspec/connect.hpp"
 #include "core/model/consul_wish.hpp"
+#include "core/scheduler/sticky_volumes.hpp"
 #include "core/server/leader/launches.hpp"
 #include "core/server/requests/dry_run.hpp"
 #include "core/server/requests/row_limits.hpp"
@@ -212,7 +213,7 @@ json::value metrics_json(const std::map<std::string, model::AllocMetric>& metric
 // every group is checked against every node, and every allocation is placed.
 bool spend_on_planning(const Call& call, const model::Job& job) {
   const std::uint64_t nodes = call.state().node_count();
-  const bool on_all_nodes = job.type == "system" || job.type == "sysbatch";
+  const bool on_all_nodes = job.is_per_node();
   for (const model::TaskGroup& group : job.task_groups) {
     const std::uint64_t placements =
         on_all_nodes ? nodes : static_cast<std::uint64_t>(std::max(group.count.value_or(1), 0));
@@ -244,6 +245,7 @@ std::expected<std::vector<std::string>, Answer> admit_job(const Call& call, cons
   if (auto warning = consul_warning(job, call.state())) verdict.warnings.push_back(std::move(*warning));
   if (auto warning = held_warning(call.state(), job)) verdict.warnings.push_back(std::move(*warning));
   warn_of_memory_max(call.state(), job, verdict.warnings);
+  scheduler::warn_of_missing_sticky_volumes(call.state(), job, verdict.warnings);
   const auto in = call.state().find_namespace(job.namespace_);
   if (in == nullptr)
     return std::unexpected(

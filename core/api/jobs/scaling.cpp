@@ -153,8 +153,7 @@ std::optional<Answer> refusal_of_count(const Call& call, const model::Job& job, 
                                        std::int64_t count) {
   if (const std::int64_t maximum = call.view.job_limits().max_count; count > maximum)
     return failure(400, fmt::format("group count must be at most {}", maximum));
-  if (job.type == "system" && count > 1)
-    return failure(400, "jobs of type \"system\" can only be scaled between 0 and 1");
+  if (job.is_system() && count > 1) return failure(400, "jobs of type \"system\" can only be scaled between 0 and 1");
   std::int64_t total = count - group.count.value_or(0);
   for (const model::TaskGroup& each : job.task_groups) total += each.count.value_or(0);
   if (const std::int64_t maximum = call.view.job_limits().max_count; total > maximum && count > group.count)

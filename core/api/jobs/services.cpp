@@ -28,92 +28,87 @@ namespace json = boost::json;
 namespace watch = state::watch;
 using state::Table;
 
-json::array texts(const auto& values) {
-  json::array out;
-  for (const std::string& value : values) out.emplace_back(value);
-  return out;
-}
+json::array texts(const auto& values) { return json::array(values.begin(), values.end()); }
 
 json::value registration(const Call& call, const model::Allocation& alloc, const model::ServiceInstance& instance) {
   const auto node = call.state().node(alloc.node_id);
   return service_json(alloc, instance, node == nullptr ? "" : node->datacenter);
 }
 
-void add_all(const Call& call, const state::Ref<model::Allocation>& alloc, const std::string& name, Page& page) {
-  if (!alloc->lists_services()) return;
-  for (const model::ServiceInstance& instance : alloc->services)
-    if (name.empty() || instance.name == name)
-      page.add(*alloc, instance.id, alloc->create_index,
-               [&call, alloc, &instance] { return registration(call, *alloc, instance); });
-}
-
 using VisitAlloc = state::State::Visit<model::Allocation>;
 /// Visits the allocations that a route lists.
 using AllocWalk = base::FunctionRef<void(const VisitAlloc&)>;
 
-// Leaves out the allocations on unresponsive nodes, unless a service or one of its tags would be left without an
-// instance. Only the agent may be away, so such an instance is better than none. An empty `name` means all services.
-void drop_unresponsive(const state::State& state, std::string_view name,
-                       std::vector<state::Ref<model::Allocation>>& allocs) {
+struct CatalogEntry {
+  state::Ref<model::Allocation> alloc;
+  const model::ServiceInstance* instance = nullptr;
+  bool is_in_doubt = false;  // its check flaps or its agent does not respond, but it may well serve
+};
+using CatalogEntries = std::vector<CatalogEntry>;
+using MakeAnswer = base::FunctionRef<Answer(const CatalogEntries&)>;
+
+// An instance in doubt is better than none, so it stays if its service or one of its tags would have no other.
+void drop_doubtful(CatalogEntries& entries) {
+  if (std::ranges::none_of(entries, &CatalogEntry::is_in_doubt)) return;
   using Offer = std::array<std::string_view, 3>;  // namespace, service and tag
-  const auto offers_of = [&](const model::Allocation& alloc) {
-    std::set<Offer> out;
-    for (const model::ServiceInstance& instance : alloc.services) {
-      if (!name.empty() && instance.name != name) continue;
-      out.insert({alloc.namespace_, instance.name, ""});
-      for (const std::string& tag : instance.tags) out.insert({alloc.namespace_, instance.name, tag});
-    }
+  const auto offers_of = [](const CatalogEntry& one) {
+    std::set<Offer> out{Offer{one.alloc->namespace_, one.instance->name, ""}};
+    for (const std::string& tag : one.instance->tags) out.insert({one.alloc->namespace_, one.instance->name, tag});
     return out;
   };
-  const auto is_in_doubt = [&](const auto& alloc) { return model::is_unresponsive(*state.node(alloc->node_id)); };
   std::set<Offer> elsewhere;
-  for (const auto& alloc : allocs)
-    if (!is_in_doubt(alloc)) elsewhere.merge(offers_of(*alloc));
-  std::erase_if(allocs, [&](const auto& alloc) {
-    return is_in_doubt(alloc) &&
-           std::ranges::all_of(offers_of(*alloc), [&](const Offer& one) { return elsewhere.contains(one); });
+  for (const CatalogEntry& one : entries)
+    if (!one.is_in_doubt) elsewhere.merge(offers_of(one));
+  std::erase_if(entries, [&](const CatalogEntry& one) {
+    return one.is_in_doubt &&
+           std::ranges::all_of(offers_of(one), [&](const Offer& offer) { return elsewhere.contains(offer); });
   });
 }
 
 // Serves a blocking query for the services of the allocations in `all`. `make` gets those that the request asks for.
-Outcome read_services(const Call& call, state::Touched listed, state::Touched serving, AllocWalk all,
-                      base::FunctionRef<Answer(AllocWalk)> make, std::string_view name = {}) {
+Outcome read_services(const Call& call, state::Touched listed, state::Touched serving, AllocWalk all, MakeAnswer make,
+                      std::string_view name = {}) {
   const auto only_serving = call.query.boolean("serving", call.query.has("serving"));
   if (!only_serving)
     return failure(400, fmt::format(R"(Failed to parse value of "serving" ("{}") as a bool)", only_serving.error()));
   const state::State& state = call.state();
   std::uint64_t index = state.table_index(Table::services);
-  if (!*only_serving) return read(call, index, {std::move(listed)}, [&] { return make(all); });
-  // The index never decreases: an allocation that leaves the catalog raises the index of the services.
-  std::vector<state::Ref<model::Allocation>> found;
-  bool has_unresponsive = false;
-  all([&](const state::Ref<model::Allocation>& alloc) {
+  CatalogEntries found;
+  const auto add = [&](const state::Ref<model::Allocation>& alloc) {
     if (!alloc->lists_services() || alloc->services.empty()) return true;
-    const auto node = state.node(alloc->node_id);
+    const auto node = *only_serving ? state.node(alloc->node_id) : nullptr;
+    for (const model::ServiceInstance& instance : alloc->services) {
+      if (!name.empty() && instance.name != name) continue;
+      if (!*only_serving)
+        found.push_back({alloc, &instance, instance.last_resort});
+      else if (const auto listing = model::listing_of(*alloc, instance);
+               listing != model::Listing::unlisted && model::is_reachable(node.get()))
+        found.push_back({alloc, &instance, listing == model::Listing::last_resort || model::is_unresponsive(*node)});
+    }
+    if (!*only_serving) return true;
+    // The index never decreases: an allocation that leaves the catalog raises the index of the services.
     index = std::max({index, alloc->modify_index, node ? node->modify_index : state.table_index(Table::nodes)});
-    if (model::is_serving(*alloc, node.get())) found.push_back(alloc);
-    has_unresponsive = has_unresponsive || (node && model::is_unresponsive(*node));
     return spend_on_row(call.budget);
-  });
+  };
+  const auto answer = [&] {
+    if (!*only_serving) all(add);
+    drop_doubtful(found);
+    return make(found);
+  };
+  if (!*only_serving) return read(call, index, {std::move(listed)}, answer);
+  all(add);
   if (call.budget.is_used_up()) return over_budget(call.budget);
-  if (has_unresponsive) drop_unresponsive(state, name, found);
-  return read(call, index, {std::move(listed), std::move(serving)}, [&] {
-    return make([&](const VisitAlloc& visit) {
-      for (const auto& alloc : found)
-        if (!visit(alloc)) return;
-    });
-  });
+  return read(call, index, {std::move(listed), std::move(serving)}, answer);
 }
 
-Outcome read_any_services(const Call& call, AllocWalk all, base::FunctionRef<Answer(AllocWalk)> make) {
+Outcome read_any_services(const Call& call, AllocWalk all, MakeAnswer make) {
   return read_services(call, everything(Table::services), prefix(watch::any_serving()), all, make);
 }
 
-Answer page_of_instances(const Call& call, AllocWalk allocs, const std::string& name, Page& page) {
-  allocs([&](const auto& alloc) {
-    add_all(call, alloc, name, page);
-    return true;
-  });
+Answer page_of_instances(const Call& call, const CatalogEntries& entries, Page& page) {
+  for (const CatalogEntry& one : entries)
+    page.add(*one.alloc, one.instance->id, one.alloc->create_index,
+             [&] { return registration(call, *one.alloc, *one.instance); });
   return page.answer(call);
 }
 
@@ -133,18 +128,14 @@ std::optional<Choice> choice_of(const std::string& text) {
 }
 
 // Uses rendezvous hashing, so adding or removing an instance does not reorder the others.
-json::array chosen(const Call& call, AllocWalk allocs, const std::string& name, const Choice& choice) {
+json::array chosen(const Call& call, const CatalogEntries& entries, const Choice& choice) {
   std::map<std::pair<std::uint64_t, std::string>, json::value> ranked;
-  allocs([&](const auto& alloc) {
-    for (const model::ServiceInstance& instance : alloc->services) {
-      if (instance.name != name) continue;
-      describe::Hasher hasher;
-      hasher.add(std::string_view(choice.key));
-      hasher.add(std::string_view(instance.id));
-      ranked.emplace(std::pair(hasher.value(), instance.id), registration(call, *alloc, instance));
-    }
-    return true;
-  });
+  for (const CatalogEntry& one : entries) {
+    describe::Hasher hasher;
+    hasher.add(std::string_view(choice.key));
+    hasher.add(std::string_view(one.instance->id));
+    ranked.emplace(std::pair(hasher.value(), one.instance->id), registration(call, *one.alloc, *one.instance));
+  }
   json::array out;
   for (auto& [rank, one] : ranked)
     if (out.size() < choice.count) out.push_back(std::move(one));
@@ -157,15 +148,11 @@ Outcome services_list(Call& call) {
   const std::string namespace_ = call.namespace_();
   const std::string prefix_of_name = call.query.get("prefix");
   const auto offering = [&](const VisitAlloc& visit) { call.state().allocs_with_services(namespace_, visit); };
-  return read_any_services(call, offering, [&](AllocWalk allocs) {
+  return read_any_services(call, offering, [&](const CatalogEntries& entries) {
     std::map<std::string, std::map<std::string, std::set<std::string>>> tags;  // keyed by namespace, then service name
-    allocs([&](const auto& alloc) {
-      if (!call.is_listed(alloc->namespace_)) return true;
-      for (const model::ServiceInstance& instance : alloc->services)
-        if (instance.name.starts_with(prefix_of_name))
-          tags[alloc->namespace_][instance.name].insert(instance.tags.begin(), instance.tags.end());
-      return true;
-    });
+    for (const auto& [alloc, instance, is_in_doubt] : entries)
+      if (call.is_listed(alloc->namespace_) && instance->name.starts_with(prefix_of_name))
+        tags[alloc->namespace_][instance->name].insert(instance->tags.begin(), instance->tags.end());
     json::array out;
     for (const auto& [of, services] : tags) {
       json::array names;
@@ -187,9 +174,9 @@ Outcome service_read(Call& call) {
   }
   const std::string namespace_ = call.namespace_();
   const auto all = [&](const VisitAlloc& visit) { call.state().allocs_of_service(namespace_, call.id, visit); };
-  const auto make = [&](AllocWalk allocs) {
-    if (choice) return json_answer(call, chosen(call, allocs, call.id, *choice));
-    return page_of_instances(call, allocs, call.id, *page);
+  const auto make = [&](const CatalogEntries& entries) {
+    if (choice) return json_answer(call, chosen(call, entries, *choice));
+    return page_of_instances(call, entries, *page);
   };
   return read_services(call, watch::service(namespace_, call.id), watch::serving(namespace_, call.id), all, make,
                        call.id);
@@ -215,8 +202,8 @@ Outcome job_services(Call& call) {
   if (!page) return page.error();
   const auto job = call.state().job(call.namespace_(), call.id);
   const auto all = [&](const VisitAlloc& visit) { call.state().allocs_of_job(call.namespace_(), call.id, visit); };
-  return read_any_services(call, all, [&](AllocWalk allocs) {
-    return job == nullptr ? failure(404, "job not found") : page_of_instances(call, allocs, "", *page);
+  return read_any_services(call, all, [&](const CatalogEntries& entries) {
+    return job == nullptr ? failure(404, "job not found") : page_of_instances(call, entries, *page);
   });
 }
 
@@ -227,8 +214,8 @@ Outcome allocation_services(Call& call) {
   const auto all = [&](const VisitAlloc& visit) {
     if (alloc != nullptr) visit(alloc);
   };
-  return read_any_services(call, all, [&](AllocWalk allocs) {
-    return alloc == nullptr ? failure(404, "alloc not found") : page_of_instances(call, allocs, "", *page);
+  return read_any_services(call, all, [&](const CatalogEntries& entries) {
+    return alloc == nullptr ? failure(404, "alloc not found") : page_of_instances(call, entries, *page);
   });
 }
 

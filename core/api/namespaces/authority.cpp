@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/api/routes.hpp"
 #include "core/server/leader/shared_rows.hpp"
 
 namespace core::api {

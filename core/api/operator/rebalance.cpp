@@ -49,7 +49,7 @@ std::expected<scheduler::RebalancePlan, Answer> requested_rebalance(const Call& 
   }
   RebalancedJobs jobs;
   call.state().hot_jobs(call.namespace_(), "", [&](const state::Ref<model::Job>& job) {
-    if (job->type == "service" && !job->stop && job->status != model::JobStatus::dead &&
+    if (job->is_service() && !job->stop && job->status != model::JobStatus::dead &&
         call.may("read-job", job->namespace_))
       jobs.push_back(job);
     return spend_on_row(call.budget);

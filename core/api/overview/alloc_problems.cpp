@@ -34,11 +34,13 @@ WallTime last_start(const model::Allocation& alloc) {
 }
 
 const model::UnhealthyCheck& worst_check(const model::Allocation& alloc) {
-  return *std::ranges::min_element(alloc.unhealthy_checks, {}, &model::UnhealthyCheck::pending);
+  return *std::ranges::min_element(alloc.unhealthy_checks, {}, [&](const model::UnhealthyCheck& check) {
+    return std::tuple(model::is_ignored(alloc, check), check.pending, check.flapping);
+  });
 }
 
 CauseFacts check_facts(const model::Allocation& alloc) {
-  if (alloc.unhealthy_checks.empty()) return {};
+  if (alloc.unhealthy_checks.empty() || model::is_ignored(alloc, worst_check(alloc))) return {};
   return {.reason = "check", .service = worst_check(alloc).service, .check = worst_check(alloc).check};
 }
 
@@ -47,7 +49,9 @@ Problem check_problem(const model::Allocation& alloc) {
   return alloc_problem(alloc, {"check-failing", "A check fails", "",
                                fmt::format(R"(Group "{}" is running, but the check "{}" of service "{}" {}.)",
                                            alloc.task_group, worst.check, worst.service,
-                                           worst.pending ? "has not passed since its task started" : "fails"),
+                                           worst.pending    ? "has not passed since its task started"
+                                           : worst.flapping ? "fails now and then"
+                                                            : "fails"),
                                alloc.modify_time, check_facts(alloc)});
 }
 
@@ -186,7 +190,7 @@ std::optional<Problem> AllocJudge::warning(const model::Allocation& alloc, model
 }
 
 std::optional<Problem> AllocJudge::slow_start(const model::Allocation& alloc) const {
-  const bool is_batch = alloc.job->type == "batch" || alloc.job->type == "sysbatch";
+  const bool is_batch = alloc.job->runs_to_completion();
   if (auto cause = prestart_wait(alloc)) {
     if (call_.now.wall < WallTime{cause->time} + (is_batch ? start_grace : prestart_grace)) return std::nullopt;
     return as_warning(alloc_problem(alloc, std::move(*cause)));

@@ -1,5 +1,6 @@
 #include "core/api/overview/job_health.hpp"
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <array>
 #include <map>
@@ -8,14 +9,14 @@
 #include "core/api/overview/alloc_problems.hpp"
 #include "core/api/overview/deployment_problems.hpp"
 #include "core/api/overview/unplaced.hpp"
+#include "core/api/overview/waits.hpp"
+#include "core/scheduler/roster.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/shortlists.hpp"
 
 namespace core::api {
 namespace {
 
-bool is_system_job(const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; }
-bool is_batch_job(const model::Job& job) { return job.type == "batch" || job.type == "sysbatch"; }
 bool has_children(const model::Job& job) { return job.is_periodic() || job.is_parameterized(); }
 
 // An allocation whose main tasks have finished does not serve either, but it is not starting.
@@ -37,15 +38,16 @@ class Diagnosis {
   JobHealth run() && {
     if (!count_from_totals()) count_allocs();
     find_unplaced();
+    find_failed_evaluation();
     if (deployment_ != nullptr)
       if (auto problem = deployment_state_problem(job_, *deployment_)) out_.problems.push_back(std::move(*problem));
     if (auto problem = revert_problem(call_, job_)) out_.problems.push_back(std::move(*problem));
     link_consequences();
     for (Problem& problem : out_.problems)
-      if (problem.kind == "crash-loop" && is_batch_job(job_) && job_.status == model::JobStatus::dead)
+      if (problem.kind == "crash-loop" && job_.runs_to_completion() && job_.status == model::JobStatus::dead)
         problem.title = "Job failed";
     for (const model::TaskGroup& group : job_.task_groups) out_.desired += group.count.value_or(0);
-    if (is_system_job(job_)) out_.desired = out_.running + out_.starting + out_.failing + out_.complete + out_.unplaced;
+    if (job_.is_per_node()) out_.desired = out_.running + out_.starting + out_.failing + out_.complete + out_.unplaced;
     out_.health = verdict();
     out_.label = label();
     return std::move(out_);
@@ -94,36 +96,35 @@ class Diagnosis {
   }
 
   void count_allocs() {
-    std::vector<const model::Allocation*> current;
-    call_.state().allocs_of_job(job_.namespace_, job_.id, [&](const state::Ref<model::Allocation>& alloc) {
-      if (alloc->job != nullptr && alloc->job->create_index == job_.create_index) current.push_back(alloc.get());
-      return spend_on_row(call_.budget);
-    });
-    // A failed allocation counts until it is replaced. `next_allocation` is not always set, so a newer allocation with
-    // the same name (and, for a system job, the same node) also counts as a replacement.
-    std::map<std::pair<std::string_view, std::string_view>, std::uint64_t> newest;
-    const auto place_of = [&](const model::Allocation& alloc) {
-      return std::pair<std::string_view, std::string_view>(alloc.name,
-                                                           is_system_job(job_) ? alloc.node_id : std::string_view());
-    };
-    if (std::ranges::any_of(current, &model::Allocation::client_terminal))
-      for (const model::Allocation* alloc : current) {
-        std::uint64_t& index = newest[place_of(*alloc)];
-        index = std::max(index, alloc->create_index);
-      }
+    const scheduler::AllocList current = read_current_allocs(call_, job_);
     for (const model::Allocation* alloc : current) {
-      if (alloc->client_terminal() && (!is_still_wanted(*alloc) || newest[place_of(*alloc)] != alloc->create_index))
-        continue;
       if (!alloc->server_terminal())
         count(*alloc);
       else if (alloc->client_status == model::ClientStatus::lost)
         note_lost(*alloc);
     }
+    if (call_.state().shortlists().draining_nodes().empty()) return;
+    for (const GroupWait& wait : waits_of(call_.state(), job_, current)) {
+      if (!wait.blocks_drain) continue;
+      out_.problems.push_back(job_problem(job_, "drain-blocked", "A drain is waiting",
+                                          fmt::format("Group \"{}\": {}", wait.alloc->task_group, wait.text),
+                                          call_.state().node(wait.alloc->node_id)->drain_strategy->started_at.unix_ns));
+      out_.problems.back().is_critical = false;
+    }
   }
 
-  bool is_still_wanted(const model::Allocation& alloc) const {
-    const model::TaskGroup* const group = job_.find_group(alloc.task_group);
-    return alloc.next_allocation.empty() && group != nullptr && alloc.index() < group->count.value_or(0);
+  void find_failed_evaluation() {
+    for (auto it = call_.state().shortlists().retry_evals().begin(); !it.at_end() && call_.budget.spend(1); ++it) {
+      const model::Evaluation& retry = *it->value;
+      const auto failed = retry.job_id == job_.id && retry.namespace_ == job_.namespace_
+                              ? call_.state().eval(retry.previous_eval)
+                              : nullptr;
+      if (failed != nullptr)
+        return out_.problems.push_back(job_problem(
+            job_, "scheduling-failed", "Scheduling failed",
+            fmt::format("Evaluation {:.8} failed, and will be repeated: {}.", failed->id, failed->status_description),
+            retry.create_time));
+    }
   }
 
   void note_lost(const model::Allocation& alloc) {
@@ -160,16 +161,16 @@ class Diagnosis {
     if (summary == nullptr) return;
     // A system job has no queued allocations for nodes that its constraints exclude, so a job that matches no node
     // needs a separate check.
-    const bool runs_nowhere = is_system_job(job_) && out_.running + out_.starting + out_.failing + out_.complete == 0;
+    const bool runs_nowhere = job_.is_per_node() && out_.running + out_.starting + out_.failing + out_.complete == 0;
     // A failed deployment ends the attempts to place its allocations, so they are no longer queued.
     const bool has_given_up = deployment_ != nullptr && deployment_->job_version == job_.version &&
-                              deployment_->status == model::DeploymentStatus::failed && !is_system_job(job_);
+                              deployment_->status == model::DeploymentStatus::failed && !job_.is_per_node();
     for (const model::TaskGroup& group : job_.task_groups) {
       const auto counts = summary->summary.find(group.name);
       const std::int64_t queued = counts == summary->summary.end() ? 0 : counts->second.queued;
       if (queued <= 0 && !runs_nowhere && !has_given_up) continue;
       const GroupCounts& own = groups_[group.name];
-      std::int64_t unplaced = std::max<std::int64_t>(0, queued - (is_system_job(job_) ? 0 : own.awaiting_replacement));
+      std::int64_t unplaced = std::max<std::int64_t>(0, queued - (job_.is_per_node() ? 0 : own.awaiting_replacement));
       if (has_given_up) unplaced = std::max(unplaced, group.count.value_or(0) - own.counted);
       out_.unplaced += unplaced;
       const Shortage shortage{queued, unplaced, runs_nowhere, own.newest_index, own.lost};
@@ -204,11 +205,11 @@ class Diagnosis {
   }
 
   bool is_short_of_instances() const {
-    if (is_batch_job(job_)) return out_.running + out_.complete < out_.desired;
+    if (job_.runs_to_completion()) return out_.running + out_.complete < out_.desired;
     if (out_.serving < out_.desired) return true;
     // Extra instances in one group do not make up for another group. A system job needs at least one.
     return std::ranges::any_of(job_.task_groups, [&](const model::TaskGroup& group) {
-      if (is_system_job(job_)) return out_.serving == 0 && group.count.value_or(0) > 0;
+      if (job_.is_per_node()) return out_.serving == 0 && group.count.value_or(0) > 0;
       const auto found = groups_.find(group.name);
       return (found != groups_.end() ? found->second.serving : 0) < group.count.value_or(0);
     });
@@ -220,7 +221,7 @@ class Diagnosis {
         std::ranges::any_of(out_.problems, is_revert))
       return "degraded";
     if (deployment_ != nullptr && deployment_->active()) return "deploying";
-    if (job_.status == model::JobStatus::dead) return job_.type == "service" ? "stopped" : "complete";
+    if (job_.status == model::JobStatus::dead) return job_.is_service() ? "stopped" : "complete";
     return is_short_of_instances() ? "starting" : "healthy";
   }
 
@@ -310,7 +311,7 @@ JobHealth job_health(const Call& call, const model::Job& job, ClusterFacts& clus
 }
 
 bool has_completed_cleanly(const Call& call, const model::Job& job) {
-  if (job.status != model::JobStatus::dead || job.type != "batch" || job.stop || has_children(job)) return false;
+  if (job.status != model::JobStatus::dead || !job.is_batch() || job.stop || has_children(job)) return false;
   const auto summary = call.state().job_summary(job.namespace_, job.id);
   const auto is_clean = [](const auto& group) {
     const model::TaskGroupSummary& count = group.second;

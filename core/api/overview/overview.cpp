@@ -10,6 +10,7 @@
 #include "core/api/overview/machine_problems.hpp"
 #include "core/api/overview/root_causes.hpp"
 #include "core/api/overview/routes.hpp"
+#include "core/api/overview/waits.hpp"
 #include "core/server/leader/launches.hpp"
 
 namespace core::api {
@@ -114,35 +115,41 @@ json::value job_health_json(const Call& call, const model::Job& job, ClusterFact
   const FinishedRun& last = health.last_run;
   json::object meta;
   for (const auto& [key, value] : job.meta) meta[key] = value;
-  return json::object{{"ID", job.id},
-                      {"Namespace", job.namespace_},
-                      {"Name", job.name},
-                      {"ParentID", job.parent_id},
-                      {"Type", job.type},
-                      {"Periodic", job.is_periodic()},
-                      {"Parameterized", job.is_parameterized()},
-                      {"NodePool", job.node_pool},
-                      {"Version", job.version},
-                      {"SubmitTime", job.submit_time},
-                      {"CreateIndex", job.create_index},
-                      {"Health", health.health},
-                      {"Desired", health.desired},
-                      {"Running", health.running},
-                      {"Serving", health.serving},
-                      {"Starting", health.starting},
-                      {"Failing", health.failing},
-                      {"Complete", health.complete},
-                      {"Unplaced", health.unplaced},
-                      {"Problems", problems_json(health.problems)},
-                      {"Label", health.label},
-                      {"Rank", urgency_rank(health)},
-                      {"NextLaunch", next && health.health != "held" ? json::value(next->unix_ns) : json::value()},
-                      {"LastRunID", last.job_id},
-                      {"LastRunResult", last.result},
-                      {"LastRunTime", last.job_id.empty() ? json::value() : json::value(last.time)},
-                      {"FailedRuns", health.failed_runs},
-                      {"Datacenters", json::array(job.datacenters.begin(), job.datacenters.end())},
-                      {"Meta", std::move(meta)}};
+  json::object out{{"ID", job.id},
+                   {"Namespace", job.namespace_},
+                   {"Name", job.name},
+                   {"ParentID", job.parent_id},
+                   {"Type", job.type},
+                   {"Periodic", job.is_periodic()},
+                   {"Parameterized", job.is_parameterized()},
+                   {"NodePool", job.node_pool},
+                   {"Version", job.version},
+                   {"SubmitTime", job.submit_time},
+                   {"CreateIndex", job.create_index},
+                   {"Health", health.health},
+                   {"Desired", health.desired},
+                   {"Running", health.running},
+                   {"Serving", health.serving},
+                   {"Starting", health.starting},
+                   {"Failing", health.failing},
+                   {"Complete", health.complete},
+                   {"Unplaced", health.unplaced},
+                   {"Problems", problems_json(health.problems)},
+                   {"Label", health.label},
+                   {"Rank", urgency_rank(health)},
+                   {"NextLaunch", next && health.health != "held" ? json::value(next->unix_ns) : json::value()},
+                   {"LastRunID", last.job_id},
+                   {"LastRunResult", last.result},
+                   {"LastRunTime", last.job_id.empty() ? json::value() : json::value(last.time)},
+                   {"FailedRuns", health.failed_runs},
+                   {"Datacenters", json::array(job.datacenters.begin(), job.datacenters.end())},
+                   {"Meta", std::move(meta)}};
+  if (!call.query.flag("waits")) return out;
+  json::array& waits = out["Waits"].emplace_array();
+  for (const GroupWait& wait : waits_of(call.state(), job, read_current_allocs(call, job)))
+    waits.push_back(
+        json::object{{"Group", wait.alloc->task_group}, {"AllocID", wait.alloc->id}, {"Reason", wait.text}});
+  return out;
 }
 
 class JobSelection {

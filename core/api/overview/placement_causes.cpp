@@ -203,7 +203,7 @@ std::string placement_cause(const model::Job& job, const model::TaskGroup& group
   std::vector<std::string> reasons;
   std::vector<Obstacle> obstacles = obstacles_of(group, metric);
   // A system job is placed node by node, and its metric describes only the first node that was full.
-  if (job.type.starts_with("sys") && metric.dimension_exhausted.size() == 1)
+  if (job.is_per_node() && metric.dimension_exhausted.size() == 1)
     obstacles.front().nodes = std::max(obstacles.front().nodes, metric.coalesced_failures + 1);
   for (const Obstacle& obstacle : obstacles)
     if (reasons.size() < max_placement_reasons)

@@ -36,7 +36,7 @@ struct TaskView {
   /// Whether exit code 0 is a success.
   bool may_finish() const {
     if (!is_main()) return !is_sidecar();
-    return spec != nullptr && (alloc->job->type == "batch" || alloc->job->type == "sysbatch");
+    return spec != nullptr && alloc->job->runs_to_completion();
   }
 };
 

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "core/api/overview/causes.hpp"
-#include "core/model/serving.hpp"
 #include "core/model/volume_use.hpp"
+#include "core/scheduler/roster.hpp"
 #include "core/server/leader/drain_order.hpp"
 
 namespace core::api {
@@ -33,14 +33,14 @@ DrainEffect DrainEffects::of(const model::Allocation& alloc, const model::DrainS
   if (alloc.server_terminal()) return {DrainAction::stopping, false, "is shutting down"};
   const bool is_forced = drain.is_over(call_.now.wall);
   const bool has_deadline = drain.force_deadline.is_set();
-  if (job.type == "system" && drain.ignore_system_jobs) return {DrainAction::keep, false, "keeps running"};
-  if (job.type == "system")
+  if (job.is_system() && drain.ignore_system_jobs) return {DrainAction::keep, false, "keeps running"};
+  if (job.is_system())
     return {DrainAction::stop, false, is_forced ? "is stopped" : "is stopped last, as it is a system job"};
   const auto early = forecast_.before_deadline().alloc(alloc.id);
   const bool waits = early != nullptr && !early->terminal() && !server::is_csi_plugin(job);
   if (const auto next = forecast_.at_end().replacement_of(alloc.id)) return of_move(alloc, *next, waits, has_deadline);
   const model::AllocMetric* const failure = forecast_.failure_of(alloc);
-  if (failure == nullptr && job.type != "service") return effect_on_batch_work(is_forced, has_deadline);
+  if (failure == nullptr && !job.is_service()) return effect_on_batch_work(is_forced, has_deadline);
   if (failure == nullptr) return {DrainAction::stop, waits, "is stopped and not replaced"};
   DrainEffect out{DrainAction::unplaced, waits, "cannot move: " + why_unplaced(alloc, *failure)};
   out.notes.emplace_back(!waits         ? "It is stopped, and stays down until a node can run it."
@@ -52,7 +52,7 @@ DrainEffect DrainEffects::of(const model::Allocation& alloc, const model::DrainS
 DrainEffect DrainEffects::of_move(const model::Allocation& alloc, const model::Allocation& next, bool waits,
                                   bool has_deadline) {
   DrainEffect out{DrainAction::move, waits, "moves"};
-  if (waits && alloc.job->type == "service") {
+  if (waits && alloc.job->is_service()) {
     const Awaited& awaited = awaited_by(alloc);
     out.text = awaited.alloc_id == alloc.id ? awaited.own_text : awaited.text;
     if (has_deadline) out.text += ", or at the deadline";
@@ -88,24 +88,22 @@ const DrainEffects::Awaited& DrainEffects::awaited_by(const model::Allocation& a
   if (!is_new) return awaited;
   awaited.text = "moves when the group's missing instances run";
   const state::State& state = forecast_.before_deadline();
-  bool found_unhealthy = false;
-  state.allocs_of_job(alloc.namespace_, alloc.job_id, [&](const state::Ref<model::Allocation>& other) {
-    if (other->terminal() || other->task_group != alloc.task_group) return spend_on_row(call_.budget);
-    const bool is_healthy = other->deployment_status && other->deployment_status->healthy;
-    if (!is_healthy || !model::is_serving(*other, state.node(other->node_id).get())) {
-      // A replacement from an earlier move holds up even the unhealthy allocations, which otherwise move first.
-      const auto previous = state.alloc(other->previous_allocation);
-      const bool has_moved = !is_healthy && previous != nullptr && previous->desired_transition.migrate.value_or(false);
-      awaited = {other->id, fmt::format("moves when {} on {} is healthy", other->name, other->node_name),
-                 has_moved ? "has not been healthy since its last move. It moves again when it becomes healthy"
-                           : "is not healthy. It moves when its group has recovered"};
-      found_unhealthy = true;
-      if (has_moved) return false;
-    } else if (!found_unhealthy && other->desired_transition.migrate.value_or(false)) {
-      awaited = {other->id, fmt::format("moves when {} has moved", other->name), "moves when its replacement is ready"};
-    }
-    return spend_on_row(call_.budget);
-  });
+  const auto job = state.job(alloc.namespace_, alloc.job_id);
+  const model::TaskGroup* const group = job != nullptr ? job->find_group(alloc.task_group) : nullptr;
+  if (group == nullptr) return awaited;
+  using scheduler::Roster;
+  const auto allocs = scheduler::allocs_by_group(state, *job)[group->name];
+  call_.budget.spend(100 * allocs.size());
+  const auto [kind, other, text] = Roster(state, *job, *group, Roster::Purpose::migration, allocs).obstacle_for(alloc);
+  if (kind == Roster::Obstacle::Kind::forbidden)
+    awaited.text = "moves when its migrate.max_parallel is above 0";
+  else if (kind == Roster::Obstacle::Kind::leaving)
+    awaited = {other->id, fmt::format("moves when {} has moved", other->name), "moves when its replacement is ready"};
+  else if (other != nullptr)
+    awaited = {other->id, fmt::format("moves when {} on {} is healthy", other->name, other->node_name),
+               kind == Roster::Obstacle::Kind::recovering
+                   ? "has not been healthy since its last move. It moves again when it becomes healthy"
+                   : "is not healthy. It moves when its group has recovered"};
   return awaited;
 }
 

@@ -58,7 +58,7 @@ void DrainForecast::force_overdue_nodes() {
     const bool replaces_batch = !scheduler::ends_batch_work(*node, call_.now.wall);
     forecast_.state().live_allocs_of_node(id, [&](const state::Ref<model::Allocation>& alloc) {
       const auto key = alloc->terminal() ? std::nullopt : key_of(*alloc);
-      if (key && (alloc->job->type == "service" || (alloc->job->type == "batch" && replaces_batch)))
+      if (key && (alloc->job->is_service() || (alloc->job->is_batch() && replaces_batch)))
         forced[*key].push_back(alloc);
       return spend_on_row(call_.budget);
     });
@@ -75,9 +75,9 @@ void DrainForecast::migrate_services() {
   for (const std::string& id : draining_)
     forecast_.state().live_allocs_of_node(id, [&](const state::Ref<model::Allocation>& alloc) {
       const auto key = alloc->terminal() ? std::nullopt : key_of(*alloc);
-      if (key && alloc->job->type == "service" && !server::is_csi_plugin(*alloc->job)) {
+      if (key && alloc->job->is_service() && !server::is_csi_plugin(*alloc->job)) {
         moving.insert(*key);
-        if (alloc->desired_transition.migrate.value_or(false)) marked.insert(*key);
+        if (alloc->is_migrating()) marked.insert(*key);
       }
       return spend_on_row(call_.budget);
     });

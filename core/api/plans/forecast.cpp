@@ -38,12 +38,12 @@ void Forecast::mark_for_migration(const std::vector<state::Ref<model::Allocation
 bool Forecast::spend_on_evaluation(const model::Job& job) {
   std::map<std::string_view, std::uint64_t> settled;  // by group
   state_.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (!alloc->terminal() && alloc->job->version == job.version && !alloc->desired_transition.migrate.value_or(false))
+    if (!alloc->terminal() && alloc->job->version == job.version && !alloc->is_migrating())
       ++settled[alloc->task_group];
     return call_.budget.spend(100);
   });
   const std::uint64_t nodes = job.stop ? 0 : state_.node_count();
-  const bool on_all_nodes = job.type == "system" || job.type == "sysbatch";
+  const bool on_all_nodes = job.is_per_node();
   return std::ranges::all_of(job.task_groups, [&](const model::TaskGroup& group) {
     const auto count = on_all_nodes ? nodes : static_cast<std::uint64_t>(std::max(group.count.value_or(1), 0));
     std::uint64_t rules = 1 + job.constraints.size() + group.constraints.size();

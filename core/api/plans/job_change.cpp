@@ -59,7 +59,7 @@ ChangeResult forecast_start(const ChangeContext& in) {
 
 // Finished batch work runs again only in a new version. Stopping and starting the job makes one without changing it.
 ChangeResult forecast_rerun(const ChangeContext& in) {
-  if (in.job.type != "batch" && in.job.type != "sysbatch") return std::unexpected("only a batch job can run again");
+  if (!in.job.runs_to_completion()) return std::unexpected("only a batch job can run again");
   if (in.job.stop) return std::unexpected("the job is stopped; start it instead");
   if (in.job.status != model::JobStatus::dead) return std::unexpected("the job has not ended");
   if (auto stopped = forecast_stop(in); !stopped) return stopped;
@@ -114,7 +114,7 @@ ChangeResult forecast_alloc_stop(const ChangeContext& in) {
     if (alloc == nullptr || alloc->namespace_ != in.job.namespace_ || alloc->job_id != in.job.id)
       return std::unexpected(fmt::format("the job has no allocation \"{:.36}\"", id));
     command.transitions[id].migrate = true;
-    if (in.job.type == "batch") command.transitions[id].reschedule = true;  // as `nomad alloc stop` does
+    if (in.job.is_batch()) command.transitions[id].reschedule = true;  // as `nomad alloc stop` does
   }
   in.call.budget.spend(500 * command.transitions.size(), 1024 * command.transitions.size());
   return in.apply(std::move(command), {});

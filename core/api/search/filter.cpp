@@ -1,9 +1,5 @@
 #include "core/api/search/filter.hpp"
 
-#include <algorithm>
-#include <charconv>
-#include <optional>
-#include <utility>
 #include <vector>
 
 #include <fmt/format.h>
@@ -14,6 +10,7 @@
 #include "core/api/search/filter_expression.hpp"
 #include "core/api/search/filter_value.hpp"
 #include "core/api/search/row_filter.hpp"
+#include "core/base/text.hpp"
 
 namespace core::api {
 namespace {
@@ -30,13 +27,6 @@ struct Binding {
   const Binding* outer;
 };
 
-template <class T>
-std::optional<T> as_number(std::string_view text) {
-  T out{};
-  const auto [stopped, error] = std::from_chars(text.data(), text.data() + text.size(), out);
-  return error == std::errc{} && stopped == text.data() + text.size() ? std::optional(out) : std::nullopt;
-}
-
 Judgement equal(const FilterValue& given, const std::string& wanted) {
   if (const auto text = given.text()) return *text == wanted;
   if (given.is_list() || given.has_keys())
@@ -46,10 +36,10 @@ Judgement equal(const FilterValue& given, const std::string& wanted) {
   if (value.is_bool()) {
     if (const auto parsed = boolean_of(wanted)) return *parsed == value.get_bool();
   } else if (value.is_int64()) {
-    if (const auto parsed = as_number<std::int64_t>(wanted)) return *parsed == value.get_int64();
+    if (const auto parsed = base::parse_number<std::int64_t>(wanted)) return *parsed == value.get_int64();
   } else if (value.is_uint64()) {
-    if (const auto parsed = as_number<std::uint64_t>(wanted)) return *parsed == value.get_uint64();
-  } else if (const auto parsed = as_number<double>(wanted)) {
+    if (const auto parsed = base::parse_number<std::uint64_t>(wanted)) return *parsed == value.get_uint64();
+  } else if (const auto parsed = base::parse_number<double>(wanted)) {
     return *parsed == value.get_double();
   }
   return Error(
@@ -102,7 +92,8 @@ class Evaluation {
       next = member_named(one, part, value.view(), scratch);
     } else if (value.has_keys()) {
       next = entry_named(value, name);
-    } else if (const auto index = as_number<std::size_t>(name); index && value.is_list() && *index < value.size()) {
+    } else if (const auto index = base::parse_number<std::size_t>(name);
+               index && value.is_list() && *index < value.size()) {
       next = value.item(*index);
     }
     if (next.shape != nullptr) return follow(one, part + 1, next, bindings);

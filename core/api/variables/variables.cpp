@@ -1,6 +1,5 @@
 // Routes that read variables. Items are decrypted only to build the response.
 #include <algorithm>
-#include <array>
 #include <vector>
 
 #include <fmt/format.h>

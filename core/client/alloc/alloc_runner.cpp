@@ -138,7 +138,7 @@ void AllocRunner::destroy(Turn& turn) {
 }
 
 void AllocRunner::stop_for_disconnect(Turn& turn) {
-  if (alloc().job->type != "batch" || is_told_to_stop() || is<Stopping>()) return destroy(turn);
+  if (!alloc().job->is_batch() || is_told_to_stop() || is<Stopping>()) return destroy(turn);
   const TaskRunner::FailRequested fail{
       task_event::killing_failed("No response from the servers within stop_on_client_after")};
   // Fail the tasks that are not running first. Running tasks are failed only after destroy() has begun to kill them,

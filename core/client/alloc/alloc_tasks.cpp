@@ -17,7 +17,7 @@ AllocTasks::AllocTasks(Turn& turn, const Facilities& facilities, const Placement
   if (placement.group == nullptr) return;
   // Restored tasks wait for the servers' allocation list, because the allocation may have been replaced while the agent
   // was down. Allocations of system jobs never move to another node, so their tasks do not wait.
-  const bool wait_for_servers = stored != nullptr && placement.alloc.job->type != "system";
+  const bool wait_for_servers = stored != nullptr && !placement.alloc.job->is_system();
   const StoredTask nothing;
   for (const model::Task& spec : placement.group->tasks) {
     const bool is_stored = stored != nullptr && stored->tasks.contains(spec.name);

@@ -85,7 +85,7 @@ bool Allocations::have_all_ended(bool but_system_jobs) const {
   return std::ranges::all_of(runners_, [&](const auto& entry) {
     const AllocRunner& runner = *entry.second;
     const auto& job = runner.alloc().job;
-    if (but_system_jobs && job != nullptr && job->type == "system" && !runner.is_told_to_stop()) return true;
+    if (but_system_jobs && job != nullptr && job->is_system() && !runner.is_told_to_stop()) return true;
     return runner.ended() && runner.durable();
   });
 }

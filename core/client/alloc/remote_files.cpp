@@ -4,6 +4,7 @@
 #include <boost/json/value.hpp>
 
 #include "core/base/base64.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::client {
 namespace {
@@ -19,16 +20,11 @@ const boost::json::value* remote_field(const boost::json::value& value, std::str
   return value.is_object() ? value.get_object().if_contains(name) : nullptr;
 }
 
-std::string remote_text(const boost::json::value& value, std::string_view name) {
-  const auto* found = remote_field(value, name);
-  return found != nullptr && found->is_string() ? std::string(found->get_string()) : "";
-}
-
 // Reads a path field. If the path is not valid UTF-8, the response also has it in base64, in the field `name` +
 // "Bytes".
 std::string remote_path(const boost::json::value& value, const std::string& name) {
-  const auto bytes = base::from_base64(remote_text(value, name + "Bytes"));
-  return bytes && !bytes->empty() ? *bytes : remote_text(value, name);
+  const auto bytes = base::from_base64(describe::LooseJson(value, name + "Bytes").text());
+  return bytes && !bytes->empty() ? *bytes : describe::LooseJson(value, name).text();
 }
 
 std::uint64_t remote_number(const boost::json::value& value, std::string_view name) {
@@ -72,7 +68,7 @@ std::expected<std::vector<RemoteFile>, std::string> parse_remote_files(std::stri
   if (!listed || !listed->is_array()) return std::unexpected("the response is not a list of files");
   std::vector<RemoteFile> files;
   for (const boost::json::value& file : listed->get_array()) {
-    const std::string mode = remote_text(file, "FileMode");
+    const std::string mode = describe::LooseJson(file, "FileMode").text();
     files.push_back({.kind = kind_of_mode(mode),
                      .name = remote_path(file, "Name"),
                      .mode = bits_of_mode(mode),
@@ -89,13 +85,14 @@ std::expected<std::vector<RemoteFile>, std::string> parse_remote_files(std::stri
 std::optional<RemoteAllocation> parse_remote_allocation(std::string_view body) {
   const auto alloc = remote_json(body);
   if (!alloc) return std::nullopt;
-  return RemoteAllocation{remote_text(*alloc, "ClientStatus"), remote_text(*alloc, "NodeID")};
+  return RemoteAllocation{describe::LooseJson(*alloc, "ClientStatus").text(),
+                          describe::LooseJson(*alloc, "NodeID").text()};
 }
 
 std::optional<std::string> parse_remote_node_status(std::string_view body) {
   const auto node = remote_json(body);
   if (!node) return std::nullopt;
-  return remote_text(*node, "Status");
+  return describe::LooseJson(*node, "Status").text();
 }
 
 }  // namespace core::client

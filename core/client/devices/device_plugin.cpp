@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/backoff.hpp"
 #include "core/client/devices/device_stats.hpp"
 #include "core/wire/plugin/device.hpp"
 
@@ -19,8 +20,7 @@ constexpr int device_change_burst = 6;
 // NVIDIA's plugin and Nomad's example send no list at all if they find no devices.
 constexpr Duration first_device_list_timeout = 5min;
 constexpr Duration device_reserve_timeout = 1min;
-constexpr Duration min_device_stats_backoff = 5s;
-constexpr Duration max_device_stats_backoff = 5min;
+constexpr base::Backoff device_stats_backoff{5s, 5min};
 constexpr std::string_view device_plugin_disabled = "device is not enabled";  // the error of Nomad's plugin library
 
 std::string device_method(std::string_view name) { return fmt::format("{}{}", wire::plugin::device_service, name); }
@@ -167,7 +167,7 @@ void DevicePlugin::stats_answered(Turn& turn, const plugins::Answer& answer) {
   stats_.clear();
   if (answer.status == 0 || answer.status == plugins::status::unimplemented) return;
   warn(answer.error);
-  stats_backoff_ = std::clamp(2 * stats_backoff_, min_device_stats_backoff, max_device_stats_backoff);
+  stats_backoff_ = device_stats_backoff.next(stats_backoff_);
   ask_for_stats_at_ = turn.now.instant + stats_backoff_;
 }
 

@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/base/url.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/model/namespace.hpp"
 
 namespace core::client {
@@ -30,12 +31,6 @@ constexpr Duration dns_list_interval = 1s;
 constexpr Duration dns_list_interval_per_name = 100ms;
 constexpr Duration dns_save_delay = 5s;
 
-const boost::json::value& dns_member(const boost::json::value& object, std::string_view name) {
-  static const boost::json::value none;
-  const boost::json::value* const found = object.is_object() ? object.get_object().if_contains(name) : nullptr;
-  return found != nullptr ? *found : none;
-}
-
 std::string dns_text(const boost::json::value& value) {
   return value.is_string() ? std::string(value.get_string()) : "";
 }
@@ -50,9 +45,10 @@ std::vector<DnsInstance> dns_instances_of(std::span<const boost::json::value> ro
   for (const boost::json::value& row : rows) {
     DnsInstance& instance = out.emplace_back();
     boost::system::error_code no_port;
-    instance.host = dns_text(dns_member(row, "Address"));
-    instance.address = dns_address(instance.host, dns_member(row, "Port").to_number<std::uint16_t>(no_port));
-    for (const boost::json::value& tag : dns_items(dns_member(row, "Tags")))
+    instance.host = dns_text(describe::LooseJson(row, "Address").value());
+    instance.address =
+        dns_address(instance.host, describe::LooseJson(row, "Port").value().to_number<std::uint16_t>(no_port));
+    for (const boost::json::value& tag : dns_items(describe::LooseJson(row, "Tags").value()))
       instance.tags.push_back(dns_lower(dns_text(tag)));
   }
   return out;
@@ -200,8 +196,9 @@ void DnsCatalog::read_lists(Turn& turn) {
 std::size_t DnsCatalog::take_list(Turn& turn, const std::string& namespace_, const boost::json::array& rows) {
   std::set<Key> listed;
   for (const boost::json::value& row : rows)
-    for (const boost::json::value& one : dns_items(dns_member(row, "Services")))
-      listed.insert(key_of(dns_text(dns_member(row, "Namespace")), dns_text(dns_member(one, "ServiceName"))));
+    for (const boost::json::value& one : dns_items(describe::LooseJson(row, "Services").value()))
+      listed.insert(key_of(dns_text(describe::LooseJson(row, "Namespace").value()),
+                           dns_text(describe::LooseJson(one, "ServiceName").value())));
   for (const Key& key : listed)
     if (services_.size() < max_dns_listed) add(key);
   for (auto& [key, service] : services_) {
@@ -243,9 +240,10 @@ void DnsCatalog::on(Turn&, const ClientStarted& started) {
   boost::system::error_code ignored;  // a damaged file gives an empty copy
   const boost::json::value stored = boost::json::parse(started.stored->dns_services, ignored);
   for (const boost::json::value& row : dns_items(stored)) {
-    const Key key = key_of(dns_text(dns_member(row, "Namespace")), dns_text(dns_member(row, "ServiceName")));
+    const Key key = key_of(dns_text(describe::LooseJson(row, "Namespace").value()),
+                           dns_text(describe::LooseJson(row, "ServiceName").value()));
     if (Service* const service = add(key))
-      service->instances = dns_instances_of(dns_items(dns_member(row, "Instances")));
+      service->instances = dns_instances_of(dns_items(describe::LooseJson(row, "Instances").value()));
     list(key.namespace_);
   }
 }

@@ -5,9 +5,9 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <boost/json/parse.hpp>
 
 #include "core/base/url.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::client {
 namespace {
@@ -21,8 +21,7 @@ constexpr Duration dns_warning_interval = 1min;
 boost::json::value dns_reply_json(const wire::rpc::Body& body) {
   const auto* const reply = base::get_if<wire::rpc::ApiReply>(&body);
   if (reply == nullptr || reply->status != 200 || reply->more) return nullptr;
-  boost::system::error_code ignored;
-  return boost::json::parse(reply->body.data, ignored);
+  return describe::parse_or_null(reply->body.data);
 }
 
 }  // namespace

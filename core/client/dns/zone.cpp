@@ -1,4 +1,5 @@
 #include "core/client/dns/zone.hpp"
+#include "core/base/text.hpp"
 
 #include <algorithm>
 #include <set>
@@ -8,15 +9,6 @@ namespace core::client {
 namespace {
 
 constexpr std::string_view dns_hex_digits = "0123456789abcdef";
-
-std::string dns_hex_label(std::string_view ip) {
-  std::string out;
-  for (const char byte : ip) {
-    out += dns_hex_digits[static_cast<unsigned char>(byte) / 16U];
-    out += dns_hex_digits[static_cast<unsigned char>(byte) % 16U];
-  }
-  return out;
-}
 
 DnsName dns_address_name(const std::string& hex) {
   if (hex.size() % 2 != 0 || hex.find_first_not_of(dns_hex_digits) != std::string::npos)
@@ -73,7 +65,7 @@ void add_dns_instances(std::span<const DnsInstance* const> instances, std::uint1
       if (is_new_ip && dns_type_selects(type, address))
         out.answers.push_back({"", dns_type_of(address), {address.ip, 0}});
     } else if (!instance->host.empty() && targets.emplace(instance->host, address.port).second) {
-      std::string target = address.is_set() ? dns_hex_label(address.ip) + ".addr." + domain : instance->host;
+      std::string target = address.is_set() ? base::hex_of_bytes(address.ip) + ".addr." + domain : instance->host;
       if (is_new_ip) out.additional.push_back({target, dns_type_of(address), {address.ip, 0}});
       out.answers.push_back({"", type, address, std::move(target)});
     }
@@ -82,12 +74,7 @@ void add_dns_instances(std::span<const DnsInstance* const> instances, std::uint1
 
 }  // namespace
 
-std::string dns_lower(std::string_view text) {
-  std::string out(text);
-  for (char& c : out)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  return out;
-}
+std::string dns_lower(std::string_view text) { return base::lower_case(text); }
 
 Address dns_address(const std::string& text, std::uint16_t port) {
   return {Address::parse(text.contains(':') ? '[' + text + "]:1" : text + ":1").value_or(Address{}).ip, port};

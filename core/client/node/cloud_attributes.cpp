@@ -7,6 +7,7 @@
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "core/base/backoff.hpp"
 #include "core/client/options.hpp"
 #include "core/cloud/metadata.hpp"
 #include "core/cloud/requests.hpp"
@@ -15,8 +16,7 @@ namespace core::client {
 namespace {
 
 constexpr Duration longest_wait_for_metadata = 5s;
-constexpr Duration first_metadata_pause = 500ms;
-constexpr Duration longest_metadata_pause = 30s;
+constexpr base::Backoff metadata_backoff{500ms, 30s};
 constexpr Duration cloud_write_retry = 15s;
 
 boost::json::object facts_as_json(const std::map<std::string, std::string>& facts) {
@@ -90,7 +90,7 @@ void CloudAttributes::answered(Turn& turn, const world::HttpAnswered& answer) {
   turn.log(pause_ == Duration{} ? world::LogLevel::warn : world::LogLevel::debug,
            "failed to read the cloud's metadata service, retrying",
            {{"cloud", config_.instance.cloud}, {"error", error}});
-  pause_ = std::clamp(pause_ * 2, first_metadata_pause, longest_metadata_pause);
+  pause_ = metadata_backoff.next(pause_);
   retry_at_ = turn.now.instant + pause_;
 }
 

@@ -1,7 +1,5 @@
 #include "core/client/node/disk_watch.hpp"
 
-#include <algorithm>
-
 namespace core::client {
 namespace {
 

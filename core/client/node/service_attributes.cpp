@@ -5,10 +5,10 @@
 #include <string_view>
 
 #include <boost/json/object.hpp>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "core/client/node/node.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::client {
 namespace {
@@ -48,8 +48,7 @@ void ServiceAttributes::on(Turn& turn, const ClientStarted& started) {
 }
 
 void ServiceAttributes::restore(model::Node& node) const {
-  boost::system::error_code error;
-  const boost::json::value saved = boost::json::parse(saved_, error);
+  const boost::json::value saved = describe::parse_or_null(saved_);
   if (!saved.is_object()) return;
   std::map<std::string, std::string> of_consul;
   std::map<std::string, std::string> of_vault;

@@ -51,7 +51,7 @@ void AllocReports::on(Turn& turn, const ImpairmentChanged& changed) {
 }
 
 bool AllocReports::is_stranded(const model::Allocation& alloc) const {
-  if (alloc.terminal() || alloc.desired_transition.migrate == true) return false;
+  if (alloc.terminal() || alloc.is_migrating()) return false;
   return (is_impaired_ && could_start_elsewhere(alloc)) || has_lost_its_address(alloc, host_addresses_);
 }
 

@@ -12,7 +12,7 @@ constexpr Duration longest_wait_for_attributes = 250ms;
 
 bool runs_per_node(const AllocRunner& runner) {
   const auto& job = runner.alloc().job;
-  return !runner.ended() && job != nullptr && (job->type == "system" || job->type == "sysbatch");
+  return !runner.ended() && job != nullptr && job->is_per_node();
 }
 
 }  // namespace

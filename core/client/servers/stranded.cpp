@@ -11,9 +11,9 @@ namespace core::client {
 bool could_start_elsewhere(const model::Allocation& alloc) {
   const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
   if (group == nullptr) return false;
-  if (alloc.job->type == "batch")
+  if (alloc.job->is_batch())
     return std::ranges::none_of(alloc.task_states, [](const auto& task) { return task.second.started_at.is_set(); });
-  return alloc.job->type == "service" && std::ranges::any_of(group->tasks, [&](const model::Task& task) {
+  return alloc.job->is_service() && std::ranges::any_of(group->tasks, [&](const model::Task& task) {
            const auto state = alloc.task_states.find(task.name);
            return !task.lifecycle && state != alloc.task_states.end() &&
                   state->second.state == model::TaskRunState::pending;
@@ -35,8 +35,7 @@ std::set<std::string> addresses_of(const world::HostFingerprinted& host) {
 }
 
 bool has_lost_its_address(const model::Allocation& alloc, const std::set<std::string>& addresses) {
-  if (addresses.empty() || alloc.job == nullptr || (alloc.job->type != "service" && alloc.job->type != "system"))
-    return false;
+  if (addresses.empty() || alloc.job == nullptr || (!alloc.job->is_service() && !alloc.job->is_system())) return false;
   return std::ranges::any_of(model::host_ports_of(alloc.allocated_resources), [&](const model::HostPort& port) {
     const auto address = Address::parse(port.address, 0);
     return address && !address->is_loopback() && !address->is_unspecified() && !addresses.contains(address->ip);

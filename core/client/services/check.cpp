@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/client/services/check_address.hpp"
+#include "core/client/services/services.hpp"
 #include "core/client/task/interpolation.hpp"
 #include "core/template/digest.hpp"
 
@@ -92,6 +93,9 @@ void add_checks(const TaskPlace& place, const std::vector<model::Service>& servi
   for (const model::Service& written : services) {
     if (!has_checks(written)) continue;
     const model::Service service = interpolated(env, written);
+    auto namesakes = std::ranges::count(place.group.services, written.name, &model::Service::name);
+    for (const model::Task& one : place.group.tasks)
+      namesakes += std::ranges::count(one.services, written.name, &model::Service::name);
     for (const model::ServiceCheck& check : service.checks) {
       const auto reached = check_address(place, service, check);
       std::string address = reached ? reached->text() : "";
@@ -109,7 +113,9 @@ void add_checks(const TaskPlace& place, const std::vector<model::Service>& servi
                 .no_address = reached ? "" : reached.error(),
                 .interval = std::max(check.interval, min_time),
                 .timeout = std::max(check.timeout, min_time),
-                .watched = {}};
+                .watched = {},
+                .success_before_passing = check.success_before_passing,
+                .failures_before_critical = check.failures_before_critical};
       one.watched = {.name = check.name,
                      .service = one.stub.service,
                      .owner = task,
@@ -117,6 +123,8 @@ void add_checks(const TaskPlace& place, const std::vector<model::Service>& servi
                      .on_update = check.on_update,
                      .interval = one.interval,
                      .restart = check.check_restart};
+      if (namesakes > 1)
+        one.watched.service_id = instance_id(place.alloc, task.empty() ? "group-" + place.group.name : task, service);
       if (check.type == "http") one.question = http_question(check, address, agent_version);
       out.push_back(std::move(one));
     }

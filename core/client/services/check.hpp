@@ -43,6 +43,8 @@ struct Check {
   Duration interval{};
   Duration timeout{};
   WatchedCheck watched;  // `watched.id` is not set here; the check's ID is `stub.id`
+  std::int32_t success_before_passing = 0;
+  std::int32_t failures_before_critical = 0;
 };
 
 /// Appends the checks of all `services` with provider "nomad" to `out`. `task` is empty for group services.

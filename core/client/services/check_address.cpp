@@ -1,11 +1,11 @@
 #include "core/client/services/check_address.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 #include <fmt/format.h>
 
+#include "core/base/text.hpp"
 #include "core/client/task/interpolation.hpp"
 
 namespace core::client {
@@ -34,15 +34,8 @@ std::optional<HostPort> find_port(const model::Allocation& alloc, const std::str
   return std::nullopt;
 }
 
-std::optional<std::int32_t> number_of(const std::string& text) {
-  std::int32_t out = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, out);
-  return error == std::errc{} && stopped == end ? std::optional(out) : std::nullopt;
-}
-
 Found numbered(std::string host, const std::string& label, std::string_view otherwise) {
-  const auto port = number_of(label);
+  const auto port = base::parse_number<std::int32_t>(label);
   if (!port) return std::unexpected(fmt::format("invalid port \"{}\": {}", label, otherwise));
   if (*port <= 0) return std::unexpected(fmt::format("invalid port: \"{}\": port must be >0", label));
   return ReachedAt{std::move(host), *port};
@@ -87,7 +80,7 @@ std::optional<Found> in_container(const TaskPlace& place, const std::string& lab
 Found at_custom_address(const TaskPlace& place, const std::string& custom, const std::string& label) {
   if (label.empty()) return ReachedAt{custom, 0};
   if (const auto port = find_port(place.alloc, place.task.name, label)) return ReachedAt{custom, port->value};
-  if (const auto port = number_of(label)) return ReachedAt{custom, *port};
+  if (const auto port = base::parse_number<std::int32_t>(label)) return ReachedAt{custom, *port};
   return std::unexpected(fmt::format("invalid port: \"{}\": not a valid port mapping or numeric port", label));
 }
 

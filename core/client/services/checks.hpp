@@ -60,7 +60,10 @@ class Checks {
     CheckQuestion question{};              // the request in flight, which may differ after a redirect
     Instant asked_at{};
     std::uint32_t redirects = 0;
-    bool silent = false;  // the last run timed out
+    std::optional<bool> passes{};  // the status
+    bool succeeded = false;        // the last result
+    std::int32_t streak = 0;       // how many equal results there were in a row
+    bool silent = false;           // the last run timed out
   };
   /// Scheduled checks, earliest first.
   using Queue = std::set<std::pair<Instant, Number>>;

@@ -1,9 +1,10 @@
 #include "core/client/services/consul_logins.hpp"
+#include "core/base/backoff.hpp"
+#include "core/describe/loose_json.hpp"
 
 #include <algorithm>
 
 #include <boost/json/array.hpp>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 namespace core::client {
@@ -20,14 +21,12 @@ constexpr Duration token_replication_retry = 500ms;
 constexpr Duration token_file_retry = 5s;
 
 Instant next_login_attempt(Turn& turn, std::uint32_t failures) {
-  const Duration wait = std::min<Duration>(1s * (1U << std::min(failures - 1, 5U)), longest_login_retry);
+  const Duration wait = base::Backoff{1s, longest_login_retry}.after(failures - 1);
   return turn.now.instant + turn.rng.between(wait, wait + wait / 4);
 }
 
 boost::json::object json_object_in(std::string_view text) {
-  boost::system::error_code error;
-  boost::json::value value = boost::json::parse(text, error);
-  return !error && value.is_object() ? std::move(value.get_object()) : boost::json::object{};
+  return describe::LooseJson(describe::parse_or_null(text)).object();
 }
 
 // Accepts only printable ASCII without spaces, because the token is written to headers and files without escaping.

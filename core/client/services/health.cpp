@@ -24,7 +24,7 @@ bool runs_to_completion(const model::Task& task) { return task.lifecycle && !tas
 
 std::optional<Health::Rules> Health::rules_of(const model::Allocation& alloc) {
   const model::TaskGroup* const group = alloc.job ? alloc.job->find_group(alloc.task_group) : nullptr;
-  if (group == nullptr || (alloc.job->type != "service" && alloc.job->type != "system")) return std::nullopt;
+  if (group == nullptr || (!alloc.job->is_service() && !alloc.job->is_system())) return std::nullopt;
   if (alloc.server_terminal() || (alloc.deployment_status && alloc.deployment_status->healthy)) return std::nullopt;
   if (alloc.deployment_id.empty()) {
     const model::MigrateStrategy& migrate = group->migrate ? *group->migrate : default_migration;

@@ -26,12 +26,9 @@ bool offers_group(const AllocRunner& runner) {
   return any_lives && (runner.tasks().is_any_running() || (runner.has_network() && !waits_for_servers));
 }
 
-// Consul runs the checks of registered services only, and filters by their results itself.
+// The checks are applied later: by add_instances(), or by Consul, which runs them only for registered services.
 bool is_withheld(const model::Service& service, const model::Allocation& alloc) {
-  if (!service.only_serving) return false;
-  const model::Serving serving = model::serving_if_reachable(alloc);
-  return service.provider == "nomad" ? serving != model::Serving::serving
-                                     : serving == model::Serving::tasks_not_running;
+  return service.only_serving && model::serving_if_reachable(alloc) == model::Serving::tasks_not_running;
 }
 
 void offer_listed(const TaskPlace& place, const std::vector<model::Service>& services, const std::string& workload,

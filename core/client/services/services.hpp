@@ -14,4 +14,7 @@ namespace core::client {
 void add_instances(const TaskPlace& place, const std::vector<model::Service>& services, std::string_view workload,
                    std::vector<model::ServiceInstance>& out);
 
+/// `service` is interpolated.
+std::string instance_id(const model::Allocation& alloc, std::string_view workload, const model::Service& service);
+
 }  // namespace core::client

@@ -37,7 +37,7 @@ std::vector<WatchedCheck> unregistered_checks(const AllocRunner& runner) {
       const TaskPlace place = task.place();
       const model::Service service = interpolated(TaskEnv(place), written);
       for (const model::ServiceCheck& check : service.checks)
-        out.push_back({.name = check.name, .service = service.name, .owner = name});
+        out.push_back({.name = check.name, .service = service.name, .owner = name, .on_update = check.on_update});
     }
   }
   return out;
@@ -52,7 +52,10 @@ ServingChecks::Entry ServingChecks::first_entry(const AllocRunner& runner, const
   if (!runner.awaits_checks()) out.verdict = Verdict::passing;
   for (const model::UnhealthyCheck& stored : runner.alloc().unhealthy_checks) {
     if (stored.service != check.service || stored.check != check.name) continue;
-    out.verdict = stored.pending ? Verdict::pending : Verdict::failing;
+    if ((stored.ignored && check.on_update != "ignore") ||
+        (!stored.service_id.empty() && stored.service_id != check.service_id))
+      continue;
+    out.verdict = stored.pending ? Verdict::pending : stored.flapping ? Verdict::flapping : Verdict::failing;
     out.failures = stored.pending ? 0 : 1;
     out.may_be_stale = true;
   }
@@ -67,6 +70,8 @@ void ServingChecks::follow(Instant now, const AllocRunner& runner, std::span<con
     const auto known = before.find(key);
     Entry& entry = entries_[key] = known != before.end() ? known->second : first_entry(runner, check);
     entry.check_id = check.id;
+    entry.is_ignored = check.on_update == "ignore";
+    entry.service_id = check.service_id;
     if (known == before.end()) entry.run_seen_at = now;
     const auto run = run_under_check(runner, check);
     if (run == entry.run) return;
@@ -74,7 +79,7 @@ void ServingChecks::follow(Instant now, const AllocRunner& runner, std::span<con
     entry.verdict = Verdict::pending;
     entry.run = run;
     entry.run_seen_at = now;
-    entry.recovers_at = Instant::never();
+    entry.settles_at = Instant::never();
   };
   std::ranges::for_each(checks, add);
   std::ranges::for_each(unregistered_checks(runner), add);
@@ -93,7 +98,7 @@ void ServingChecks::take(Instant now, const WatchedCheck& check) {
 
 void ServingChecks::take_failure(Instant now, Entry& entry) {
   entry.may_be_stale = false;
-  entry.recovers_at = Instant::never();
+  if (entry.verdict == Verdict::flapping) flap(now, Verdict::failing, entry);
   if (entry.verdict != Verdict::passing) return;
   if (now - entry.passes_since >= failures_forgotten_after) entry.failures = 0;
   entry.failures = std::min(entry.failures + 1, recovery_holds.size());
@@ -107,23 +112,30 @@ void ServingChecks::take_pass(Instant now, const WatchedCheck& check, Entry& ent
   if (entry.verdict == Verdict::pending && entry.run && check.seen_at >= entry.run_seen_at + age) {
     entry.verdict = Verdict::passing;
     entry.passes_since = now;
-  } else if (entry.verdict == Verdict::failing && entry.recovers_at == Instant::never()) {
-    entry.recovers_at = now + recovery_holds.at(entry.failures - 1);
-    entry.passes_since = now;
+  } else if (entry.verdict == Verdict::failing || entry.verdict == Verdict::flapping) {
+    flap(now, Verdict::passing, entry);
   }
+}
+
+void ServingChecks::flap(Instant now, Verdict result, Entry& entry) {
+  if (std::exchange(entry.verdict, Verdict::flapping) == Verdict::flapping && entry.last_result == result) return;
+  entry.last_result = result;
+  entry.settles_at = now + recovery_holds.at(entry.failures - 1);
+  entry.passes_since = now;
 }
 
 void ServingChecks::recover_until(Instant time) {
   for (auto& [key, entry] : entries_) {
-    if (entry.recovers_at == Instant::never() || entry.recovers_at > time) continue;
-    entry.verdict = Verdict::passing;
-    entry.recovers_at = Instant::never();
+    if (entry.settles_at == Instant::never() || entry.settles_at > time) continue;
+    entry.verdict = entry.last_result;
+    if (entry.verdict == Verdict::failing) entry.failures = std::min(entry.failures + 1, recovery_holds.size());
+    entry.settles_at = Instant::never();
   }
 }
 
 Instant ServingChecks::deadline() const {
   Instant earliest = Instant::never();
-  for (const auto& [key, entry] : entries_) earliest = std::min(earliest, entry.recovers_at);
+  for (const auto& [key, entry] : entries_) earliest = std::min(earliest, entry.settles_at);
   return earliest;
 }
 
@@ -131,7 +143,8 @@ std::vector<model::UnhealthyCheck> ServingChecks::unhealthy() const {
   std::vector<model::UnhealthyCheck> out;
   for (const auto& [key, entry] : entries_)
     if (entry.verdict != Verdict::passing)
-      out.push_back({std::get<0>(key), std::get<1>(key), entry.verdict == Verdict::pending});
+      out.push_back({std::get<0>(key), std::get<1>(key), entry.verdict == Verdict::pending, entry.is_ignored,
+                     entry.verdict == Verdict::flapping, entry.service_id});
   return out;
 }
 

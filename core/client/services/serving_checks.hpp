@@ -1,8 +1,8 @@
 // Turns the check results of one allocation into the `unhealthy_checks` that the servers get.
 //
 // - A check is pending until it passes in the current run of its tasks.
-// - A failure counts at once. A recovery is held back for longer after each failure, so a flapping check soon stays
-//   failing and causes no more reports.
+// - A failure counts at once. A check that recovers after repeated failures is flapping until one result has lasted for
+//   a hold, which grows with each failure. Results that alternate faster cause no more reports.
 // - A warning counts as passing, as in Consul's DNS. An unknown status changes nothing.
 // - A check that appears while the allocation serves counts as passing until its first result. Otherwise an agent
 //   restart, or an in-place update of all instances, would take working instances out of service.
@@ -27,16 +27,16 @@ class ServingChecks {
   void follow(Instant now, const AllocRunner& runner, std::span<const WatchedCheck> checks);
   /// Call when `check` has a new status.
   void take(Instant now, const WatchedCheck& check);
-  /// Lets the recoveries count that are held back until `time` or earlier.
+  /// Ends the holds that last until `time` or earlier.
   void recover_until(Instant time);
-  /// When the next recovery counts.
+  /// When the next hold ends.
   Instant deadline() const;
 
   bool empty() const { return entries_.empty(); }
   std::vector<model::UnhealthyCheck> unhealthy() const;
 
  private:
-  enum class Verdict { pending, passing, failing };
+  enum class Verdict { pending, passing, failing, flapping };
   struct Entry {
     std::string check_id{};
     Verdict verdict = Verdict::pending;
@@ -45,13 +45,17 @@ class ServingChecks {
     bool may_be_stale = false;  // Consul may report a passing status that no probe of this run has produced
     std::size_t failures = 0;   // since it last passed for a long time
     Instant passes_since{};
-    Instant recovers_at = Instant::never();
+    Instant settles_at = Instant::never();  // when a flapping check gets the verdict `last_result`
+    Verdict last_result = Verdict::pending;
+    bool is_ignored = false;
+    std::string service_id{};
   };
   /// Service, check, task, and a number for equal names. The ID is no key, because it changes with any setting.
   using Key = std::tuple<std::string, std::string, std::string, int>;
 
   static Entry first_entry(const AllocRunner& runner, const WatchedCheck& check);
   static void take_pass(Instant now, const WatchedCheck& check, Entry& entry);
+  static void flap(Instant now, Verdict result, Entry& entry);
   static void take_failure(Instant now, Entry& entry);
 
   std::map<Key, Entry> entries_;

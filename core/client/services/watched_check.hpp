@@ -30,7 +30,8 @@ struct WatchedCheck {
   bool starts_passing = false;  // Consul reports it as passing before its first run
 
   CheckStatus status = CheckStatus::unknown;
-  Instant seen_at{};  // when the check ran or Consul reported its status
+  Instant seen_at{};         // when the check ran or Consul reported its status
+  std::string service_id{};  // see model::UnhealthyCheck
 
   bool restarts() const { return restart && restart->limit > 0; }
   bool allows_health() const {

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/describe/text.hpp"
+#include "core/model/job.hpp"
 
 namespace core::client {
 namespace {
@@ -43,7 +44,7 @@ bool restarts_on_success(std::string_view job_type, const model::Task& task) {
     if (task.lifecycle->hook == "poststop") return false;
     return task.lifecycle->sidecar;
   }
-  return job_type == "service" || job_type == "system";
+  return model::job_type(job_type) == model::JobType::service || model::job_type(job_type) == model::JobType::system;
 }
 
 model::RestartPolicy restart_policy_of(const model::TaskGroup& group, const model::Task& task) {

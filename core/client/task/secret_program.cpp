@@ -1,4 +1,5 @@
 #include "core/client/task/secret_program.hpp"
+#include "core/describe/loose_json.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -8,7 +9,6 @@
 
 #include <fmt/format.h>
 #include <boost/json/object.hpp>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 namespace core::client {
@@ -25,9 +25,8 @@ std::expected<boost::json::object, std::string> provider_answer(const world::Pro
   if (ran.errors.size() > max_secret_bytes)
     return std::unexpected(fmt::format("standard error exceeds {} bytes", max_secret_bytes));
   if (ran.exit_code != 0) return std::unexpected(fmt::format("exit status {}", ran.exit_code));
-  boost::system::error_code error;
-  boost::json::value answer = boost::json::parse(ran.output, error);
-  if (error || !answer.is_object()) return std::unexpected("output is not a JSON object");
+  boost::json::value answer = describe::parse_or_null(ran.output);
+  if (!answer.is_object()) return std::unexpected("output is not a JSON object");
   return std::move(answer.get_object());
 }
 

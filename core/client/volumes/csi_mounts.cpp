@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include "core/base/backoff.hpp"
 #include "core/wire/csi/csi.hpp"
 
 namespace core::client {
@@ -79,9 +80,8 @@ void CsiMounts::enter(Mount& mount, Phase phase) {
 
 void CsiMounts::note_failure(Turn& turn, Mount& mount, const std::string& why) {
   mount.failures = std::min(mount.failures + 1, max_counted_failures);
-  mount.retry_at =
-      turn.now.instant + std::min(first_mount_backoff * (1 << mount.failures),
-                                  mount.phase < Phase::mounted ? longest_claim_wait : longest_unmount_wait);
+  const Duration longest = mount.phase < Phase::mounted ? longest_claim_wait : longest_unmount_wait;
+  mount.retry_at = turn.now.instant + base::Backoff{first_mount_backoff, longest}.after(mount.failures);
   if (mount.failures <= quiet_failures || why == mount.problem) return;
   mount.problem = why;
   changed_.insert(mount.stored.alloc_id);

@@ -31,9 +31,7 @@ Volumes::Volumes(const Config& config, Calls& calls, const Store& store, LocalNo
 bool Volumes::needs_plugin_of(const model::TaskGroup& group, const model::Allocation& alloc,
                               const std::function<bool(const std::string&)>& is_ending) const {
   // During a drain, the plugin may be told to stop before the allocations that use it.
-  const auto will_unmount = [&](const std::string& user) {
-    return alloc.desired_transition.migrate.value_or(false) || is_ending(user);
-  };
+  const auto will_unmount = [&](const std::string& user) { return alloc.is_migrating() || is_ending(user); };
   for (const model::Task& task : group.tasks) {
     // Do not keep a plugin running if its own allocation has mounted volumes. Otherwise two plugins that use each
     // other's volumes would deadlock.

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include <fmt/format.h>
-
 #include "core/base/check.hpp"
 #include "core/server/archive/archive_files.hpp"
 #include "core/server/consensus/snapshots.hpp"

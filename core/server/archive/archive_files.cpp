@@ -11,11 +11,12 @@
 #include <openssl/evp.h>
 
 #include <fmt/format.h>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "core/base/check.hpp"
+#include "core/base/text.hpp"
 #include "core/crypto/seal.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/server/archive/tar.hpp"
 #include "core/storage/snapshots.hpp"
 
@@ -34,17 +35,11 @@ constexpr std::string_view gzip_magic = "\x1f\x8b";
 constexpr std::size_t max_small_file_bytes = 1 << 20;  // size limit for meta.json and SHA256SUMS
 constexpr std::size_t max_tar_entries = 100;
 
-std::string hex(std::string_view bytes) {
-  std::string out;
-  for (const char c : bytes) out += fmt::format("{:02x}", static_cast<unsigned char>(c));
-  return out;
-}
-
 /// Formats the first bytes of unexpected input for an error message.
 std::string beginning(std::string_view bytes) {
   const std::string_view first = bytes.substr(0, 8);
   const bool text = std::all_of(first.begin(), first.end(), [](char c) { return c >= ' ' && c < 0x7f; });
-  return first.empty() ? "nothing" : text ? fmt::format("\"{}\"", first) : "the bytes " + hex(first);
+  return first.empty() ? "nothing" : text ? fmt::format("\"{}\"", first) : "the bytes " + base::hex_of_bytes(first);
 }
 
 std::optional<std::uint64_t> octal(std::string_view field) {
@@ -77,7 +72,7 @@ SeenFile scan_file(GzipReader& in, std::uint64_t size, std::size_t bytes_to_keep
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
   unsigned int length = 0;
   EVP_DigestFinal_ex(hash.get(), digest.data(), &length);
-  out.sha256 = hex({reinterpret_cast<const char*>(digest.data()), length});
+  out.sha256 = base::hex_of_bytes({reinterpret_cast<const char*>(digest.data()), length});
   return out;
 }
 
@@ -171,9 +166,8 @@ std::expected<void, std::string> check_sums(const Files& files) {
 }
 
 std::expected<ArchiveMeta, std::string> read_meta(std::string_view text) {
-  boost::system::error_code error;
-  const json::value parsed = json::parse(text, error);
-  if (error || !parsed.is_object())
+  const json::value parsed = describe::parse_or_null(text);
+  if (!parsed.is_object())
     return std::unexpected(fmt::format("meta.json: found {}, expected a JSON object", beginning(text)));
   const auto number = [&](const char* key) -> std::optional<std::uint64_t> {
     const json::value* value = parsed.get_object().if_contains(key);
@@ -209,8 +203,8 @@ std::expected<std::string, std::string> pack_files(std::uint64_t index, std::uin
                     {"Size", state.size()}};
   for (const auto& member : more) meta[member.key()] = member.value();
   const std::string meta_text = json::serialize(meta) + "\n";
-  const std::string sums =
-      fmt::format("{}  {}\n{}  {}\n", hex(sha256(meta_text)), meta_name, hex(sha256(state)), state_name);
+  const std::string sums = fmt::format("{}  {}\n{}  {}\n", base::hex_of_bytes(sha256(meta_text)), meta_name,
+                                       base::hex_of_bytes(sha256(state)), state_name);
   std::vector<TarFile> files;
   files.push_back({std::string(meta_name), meta_text});
   files.push_back({std::string(state_name), std::move(state)});

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/backoff.hpp"
 #include "core/keyring/root_keys.hpp"
 #include "core/keyring/transit.hpp"
 #include "core/keyring/wrapping.hpp"
@@ -15,8 +16,7 @@ namespace core::server {
 namespace {
 
 constexpr std::size_t max_open_decryptions = 16;
-constexpr Duration first_unwrap_retry = 500ms;
-constexpr std::uint32_t max_retry_doublings = 4;
+constexpr base::Backoff unwrap_backoff{500ms, 8s};
 
 bool unwraps(model::RootKey key, std::string wrapping_key) {
   key.wrapping_key = {std::move(wrapping_key)};
@@ -96,8 +96,7 @@ void KeyUnwrapping::answered(Turn& turn, const std::string& key_id, const std::s
     waiting_.erase(found);
     return publish(turn);
   }
-  attempts.due =
-      turn.now.instant + first_unwrap_retry * (std::int64_t{1} << std::min(attempts.failures++, max_retry_doublings));
+  attempts.due = turn.now.instant + unwrap_backoff.after(attempts.failures++);
   if (note_error(turn, key_id, wrapping_key ? "the stored key is corrupt" : wrapping_key.error())) publish(turn);
 }
 

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include "core/base/backoff.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/state/csi_plugins.hpp"
 #include "core/wire/csi/csi.hpp"
@@ -11,8 +12,7 @@ namespace {
 
 using model::CsiClaimState;
 
-constexpr Duration first_claim_backoff = 100ms;
-constexpr Duration longest_claim_backoff = 30s;
+constexpr base::Backoff claim_backoff{100ms, 30s};
 
 bool is_node_gone(const state::State& state, const std::string& node_id) {
   const auto node = state.node(node_id);
@@ -221,8 +221,7 @@ void CsiClaims::commit(Now now, state::ChangeCsiClaim change, Effects& effects) 
 void CsiClaims::step_ended(Now now, const state::ChangeCsiClaim& change, const std::string& error, Effects& effects) {
   Progress& progress = progress_[{state::pair_key(change.namespace_, change.volume_id), change.claim.node_id}];
   progress.error = error;
-  progress.backoff =
-      error.empty() ? Duration{} : std::clamp(progress.backoff * 2, first_claim_backoff, longest_claim_backoff);
+  progress.backoff = error.empty() ? Duration{} : claim_backoff.next(progress.backoff);
   progress.due = now.instant + progress.backoff;
   // The first few failures are expected while the node is still unmounting.
   if (progress.backoff > 1s)

@@ -8,6 +8,7 @@
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/progress.hpp"
 #include "core/scheduler/reschedule.hpp"
+#include "core/scheduler/roster.hpp"
 #include "core/server/leader/rollback.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/shortlists.hpp"
@@ -37,17 +38,13 @@ bool has_restarted(const model::Allocation& alloc) {
 std::set<std::string> done_groups(const state::State& state, const model::Deployment& deployment,
                                   const model::Job& job) {
   if (std::ranges::none_of(deployment.task_groups, [](const auto& group) { return group.second.is_done(); })) return {};
-  std::map<std::string_view, std::vector<const model::Allocation*>> by_group;
-  state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
-    by_group[alloc->task_group].push_back(alloc.get());
-    return true;
-  });
+  auto by_group = scheduler::allocs_by_group(state, job);
   std::set<std::string> done;
   for (const auto& [name, group] : deployment.task_groups) {
     // scheduler::Progress counts instances by index, which system allocations lack, so use only the deployment's
     // counters for them.
     const bool is_past_canaries = group.promoted || group.desired_canaries == 0;
-    const bool counts_nodes = job.type == "system" && is_past_canaries;
+    const bool counts_nodes = job.is_system() && is_past_canaries;
     // The counters can be met while the scheduler still has an old allocation to replace, which keeps the deployment
     // open.
     const auto is_left_over = [&](const model::Allocation* alloc) {
@@ -63,7 +60,7 @@ std::set<std::string> done_groups(const state::State& state, const model::Deploy
 
 /// Whether a group that is past its canaries has fewer allocations than its count. A failed one still counts.
 bool has_empty_instance(const state::State& state, const model::Deployment& deployment, const model::Job& job) {
-  if (job.type == "system" || deployment.status != model::DeploymentStatus::running) return false;
+  if (job.is_system() || deployment.status != model::DeploymentStatus::running) return false;
   std::map<std::string_view, std::int32_t> held;
   state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
     if (!alloc->server_terminal() && alloc->next_allocation.empty()) ++held[alloc->task_group];

@@ -13,8 +13,6 @@ namespace {
 
 constexpr std::uint32_t level_of_restart_turns = 4;
 
-bool is_marked_to_move(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
-
 }  // namespace
 
 void Drains::Moves::add(const model::Allocation& alloc) {
@@ -26,7 +24,7 @@ void Drains::Moves::add(const model::Allocation& alloc) {
 // when the drain deadline passes.
 void Drains::move(const model::Allocation& alloc, bool late, Moves& moves) {
   if (alloc.server_terminal()) return;
-  const bool waits = is_marked_to_move(alloc);
+  const bool waits = alloc.is_migrating();
   if (waits && (!late || !forced_.insert(alloc.id).second)) return;
   moves.add(alloc);
 }
@@ -67,7 +65,7 @@ void Drains::wake(Now now, Effects& effects) {
       drained.push_back(std::move(node));
   for (const JobKey& job : services) {
     std::string key = state::job_key(job.first, job.second);
-    if (waiting_.contains(key)) continue;
+    if (waiting_.contains(key) || !drained.empty()) continue;  // the end of a drain causes another look
     move_some(job, moves);
     if (!moves.jobs.contains(job)) waiting_.insert(std::move(key));
   }
@@ -98,7 +96,7 @@ bool Drains::look(Now now, const model::Node& node, Moves& moves, std::set<JobKe
   bool others = false;
   leader_.state().live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
     if (alloc->job == nullptr) return true;
-    if (alloc->job->type == "system") {
+    if (alloc->job->is_system()) {
       if (!drain.ignore_system_jobs) last.push_back(alloc);
       return true;
     }
@@ -109,7 +107,7 @@ bool Drains::look(Now now, const model::Node& node, Moves& moves, std::set<JobKe
     others = true;
     if (late)
       move(*alloc, late, moves);
-    else if (alloc->job->type == "service")
+    else if (alloc->job->is_service())
       services.emplace(alloc->namespace_, alloc->job_id);
     return true;
   });
@@ -148,7 +146,7 @@ void Drains::propose(Now now, state::Command command, Effects& effects) {
     --proposing_;
     look_at_ = std::min(look_at_, at.instant + (outcome.is_applied() ? gathering_window : 1s));
   };
-  leader_.propose(now, std::move(command), {.then = then}, effects);
+  leader_.propose(now, std::move(command), {.then = then, .takes_instances = true}, effects);
 }
 
 }  // namespace core::server

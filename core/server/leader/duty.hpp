@@ -53,6 +53,7 @@ struct Proposal {
   std::vector<Caller> owed{};
   /// Marks a part of a snapshot restore. The last part blocks other proposals until it is applied.
   bool restores = false;
+  bool takes_instances = false;  // it may mark allocations to migrate or restart, as a roster has granted
 };
 
 /// The interface through which duties use the leader.
@@ -73,6 +74,8 @@ class Leader {
   /// The RPC addresses of the region's servers that are alive.
   virtual std::vector<std::string> server_addresses() const = 0;
   virtual void propose(Now now, state::Command command, Proposal proposal, Effects& effects) = 0;
+  /// Whether a proposal with `takes_instances` awaits its outcome.
+  virtual bool is_taking_instances() const { return false; }
   /// Calls another region's HTTP API. `then` receives the complete ApiReply or a Failure, unless leadership has ended.
   /// A request with a `node_id` goes to that node in this region instead.
   using RegionAnswer = std::function<void(Now, const wire::rpc::Body&, Effects&)>;

@@ -1,6 +1,5 @@
 #include "core/server/leader/garbage.hpp"
 
-#include <algorithm>
 #include <set>
 #include <string>
 #include <utility>
@@ -24,14 +23,12 @@ bool is_old(const model::Allocation& alloc, const model::Job* job, WallTime unti
   if (job == nullptr || job->stop || job->status == model::JobStatus::dead) return true;
   if (alloc.server_terminal() || !scheduler::counts_as_failed(alloc)) return true;
   // allocations of old batch versions are never rescheduled
-  if (job->type == "batch" && scheduler::is_older(alloc, *job)) return true;
+  if (job->is_batch() && scheduler::is_older(alloc, *job)) return true;
   const model::ReschedulePolicy* const policy = scheduler::reschedule_policy(alloc);
   if (policy == nullptr || (!policy->unlimited && policy->attempts <= 0) || !alloc.next_allocation.empty()) return true;
   if (policy->unlimited || !alloc.reschedule_tracker || alloc.reschedule_tracker->events.empty()) return false;
   return until.unix_ns - alloc.reschedule_tracker->events.back().reschedule_time > policy->interval.count();
 }
-
-bool ends_by_itself(const model::Job& job) { return job.type == "batch" || job.type == "sysbatch"; }
 
 /// Whether a terminal allocation still affects scheduling, or its identities are still in use.
 bool is_needed(const state::State& state, const model::Allocation& alloc, const model::Job* job) {
@@ -39,9 +36,9 @@ bool is_needed(const state::State& state, const model::Allocation& alloc, const 
   if (job == nullptr || job->stop) return false;
   if (state::may_run_elsewhere(state, alloc)) return true;
   // The allocation is the only record that its work is done. Keep it until the job is collected or updated.
-  if (ends_by_itself(*job) && !scheduler::is_older(alloc, *job)) return true;
+  if (job->runs_to_completion() && !scheduler::is_older(alloc, *job)) return true;
   // A system job has no count, so only this allocation shows that its rolling restart must stay halted.
-  if (job->type == "system" && alloc.desired_transition.has_restart_turn() && !alloc.server_terminal() &&
+  if (job->is_system() && alloc.desired_transition.has_restart_turn() && !alloc.server_terminal() &&
       alloc.next_allocation.empty() && !scheduler::is_older(alloc, *job))
     return true;
   const auto deployment = state.deployment(alloc.deployment_id);
@@ -54,7 +51,7 @@ bool holds_its_node(const model::Allocation& alloc) {
   if (alloc.terminal()) return false;
   if (alloc.client_status != model::ClientStatus::unknown || alloc.job == nullptr) return true;
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
-  return alloc.job->type != "system" && group != nullptr && !scheduler::replaces_the_away(*group);
+  return !alloc.job->is_system() && group != nullptr && !scheduler::replaces_the_away(*group);
 }
 
 class Collector {
@@ -96,7 +93,8 @@ class Collector {
   /// Collects a job together with all its dependent objects, or not at all.
   void look_at(const model::Job& job) {
     const WallTime until = before(now_, config_.jobs);
-    if (job.status != model::JobStatus::dead || !(job.stop || ends_by_itself(job)) || job.submit_time > until.unix_ns)
+    if (job.status != model::JobStatus::dead || !(job.stop || job.runs_to_completion()) ||
+        job.submit_time > until.unix_ns)
       return;
     bool all = true;
     state_.job_versions(job.namespace_, job.id, [&](const state::Ref<model::Job>& version) {
@@ -127,7 +125,8 @@ class Collector {
   void look_at_cold_evals(state::Aging kind, Duration threshold) {
     state_.cold_jobs_unchanged_since(kind, before(now_, threshold), [&](const state::Ref<model::Job>& job) {
       state_.evals_of_job(job->namespace_, job->id, [&](const state::Ref<model::Evaluation>& eval) {
-        if ((eval->type == "batch") == (kind == state::Aging::batch_evals)) look_at(*eval);
+        if ((model::job_type(eval->type) == model::JobType::batch) == (kind == state::Aging::batch_evals))
+          look_at(*eval);
         return has_room();
       });
       return has_room();
@@ -135,7 +134,7 @@ class Collector {
   }
 
   WallTime evals_until(std::string_view job_type) const {
-    return before(now_, job_type == "batch" ? config_.batch_evals : config_.evals);
+    return before(now_, model::job_type(job_type) == model::JobType::batch ? config_.batch_evals : config_.evals);
   }
 
   /// Adds the allocation to the deletion list and returns true if it can be garbage collected.

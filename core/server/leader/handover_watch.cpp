@@ -68,7 +68,7 @@ bool HandoverWatch::look(Now now, const model::Allocation& old, const model::All
   const auto node = leader_.state().node(old.node_id);
   const auto time = scheduler::handover_time(leader_.state(), old, next);
   if (!time) {
-    const bool cancels = next.handover->migrates && old.desired_transition.migrate.value_or(false) &&
+    const bool cancels = next.handover->migrates && old.is_migrating() &&
                          !old.desired_transition.no_shutdown_delay.value_or(false) && scheduler::is_unhealthy(next) &&
                          node != nullptr && !node->drain_strategy;
     if (cancels) command.transitions[old.id].migrate = false;

@@ -16,7 +16,7 @@ std::optional<state::UpdateDesiredTransition> command_to_move_stranded(const sta
     const auto alloc = state.alloc(id);
     if (alloc == nullptr || alloc->node_id != report.node_id || alloc->terminal()) continue;
     const auto job = state.job(alloc->namespace_, alloc->job_id);
-    if (job == nullptr || alloc->desired_transition.migrate == true) continue;
+    if (job == nullptr || alloc->is_migrating()) continue;
     command.transitions[id].migrate = true;
     if (jobs.emplace(job->namespace_, job->id).second)
       command.evals.push_back(evaluation_of(*job, model::EvalTrigger::alloc_stop, now, rng));

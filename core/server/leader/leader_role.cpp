@@ -151,6 +151,10 @@ void LeaderRole::propose(Now now, state::Command command, Proposal proposal, Eff
   leadership_->proposals.emplace(replica_.propose(now, std::move(command), wish, effects), std::move(proposal));
 }
 
+bool LeaderRole::is_taking_instances() const {
+  return std::ranges::any_of(leadership_->proposals, [](const auto& open) { return open.second.takes_instances; });
+}
+
 void LeaderRole::ask_region(std::string region, wire::rpc::ApiForward request, RegionAnswer then, Effects& effects) {
   const auto call = open_call<Answered>(calls_, [then = std::move(then)](Turn& turn, const Answered& answer) {
     turn.needs_scheduling = true;

@@ -55,6 +55,7 @@ class LeaderRole : public Leader {
   bool knows(std::uint32_t level) const override { return replica_->level() >= level; }
   std::vector<std::string> server_addresses() const override { return cluster_.server_addresses(); }
   void propose(Now now, state::Command command, Proposal proposal, Effects& effects) override;
+  bool is_taking_instances() const override;
   void ask_region(std::string region, wire::rpc::ApiForward request, RegionAnswer then, Effects& effects) override;
   world::ComputeToken next_computation() override;
   void call_http(const world::CallHttp& call, const HttpAnswer& then, Effects& effects) override;

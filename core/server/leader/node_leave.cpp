@@ -70,7 +70,7 @@ std::vector<state::Command> commands_to_leave(const state::State& state, const m
   state::UpdateDesiredTransition moves;
   moves.time = now.wall;
   state.live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
-    const bool stays = leave.ignore_system_jobs && alloc->job != nullptr && alloc->job->type == "system";
+    const bool stays = leave.ignore_system_jobs && alloc->job != nullptr && alloc->job->is_system();
     if (!alloc->terminal() && !stays) moves.transitions[alloc->id].migrate = true;
     return true;
   });

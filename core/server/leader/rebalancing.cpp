@@ -203,7 +203,7 @@ void Rebalancing::wake(Now now, Effects& effects) {
     is_proposing_ = false;
     look_at_ = std::min(look_at_, at.instant + (outcome.is_applied() ? gathering_window : 1s));
   };
-  leader_.propose(now, std::move(command), {.then = then}, effects);
+  leader_.propose(now, std::move(command), {.then = then, .takes_instances = true}, effects);
 }
 
 state::UpdateRebalance Rebalancing::look(Now now, const model::Rebalance& rebalance) {

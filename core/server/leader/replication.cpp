@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/base/backoff.hpp"
 #include "core/describe/text.hpp"
 #include "core/server/consensus/entries.hpp"
 
@@ -15,8 +16,7 @@ namespace core::server {
 namespace {
 
 constexpr Duration changes_gathered_for = 100ms;
-constexpr Duration first_pause = 1s;     // doubles after each failure
-constexpr Duration longest_pause = 30s;  // the same as in Nomad
+constexpr base::Backoff replication_backoff{1s, 30s};  // doubles after each failure
 constexpr Duration pause_for_jobs = 1min;
 constexpr std::size_t longest_reason = 500;
 constexpr std::size_t place_of_namespaces = 0;
@@ -106,7 +106,7 @@ void Replication::propose_next(Now now, Effects& effects) {
 
 void Replication::failed(Now now, const std::string& why, Effects& effects) {
   left_.clear();
-  pause_ = std::clamp(pause_ * 2, first_pause, longest_pause);
+  pause_ = replication_backoff.next(pause_);
   ask_at_ = now.instant + pause_;
   leader_.count("nomad.replication.failed", 1);
   log(effects, world::LogLevel::error, "nomad", "failed to replicate namespaces, node pools and ACLs",

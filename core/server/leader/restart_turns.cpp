@@ -1,14 +1,13 @@
 #include "core/server/leader/restart_turns.hpp"
 
 #include <algorithm>
-#include <set>
 #include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "core/model/serving.hpp"
-#include "core/scheduler/job_diff.hpp"
+#include "core/scheduler/roster.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 
 namespace core::server {
@@ -47,14 +46,6 @@ WallTime latest_task_start(const model::Allocation& alloc) {
   return latest;
 }
 
-bool is_unpromoted_canary(const state::State& state, const model::Allocation& alloc) {
-  if (!alloc.deployment_status || !alloc.deployment_status->canary) return false;
-  const auto deployment = state.deployment(alloc.deployment_id);
-  if (deployment == nullptr) return false;
-  const auto group = deployment->task_groups.find(alloc.task_group);
-  return group != deployment->task_groups.end() && !group->second.promoted;
-}
-
 // A scheduler may be working from a snapshot that lacks a new turn.
 std::string scheduling_under_way(const state::State& state, const model::Job& job, const std::string& group) {
   const auto deployment = state.latest_deployment(job.namespace_, job.id);
@@ -69,31 +60,21 @@ std::string scheduling_under_way(const state::State& state, const model::Job& jo
 
 }  // namespace
 
-std::int32_t restart_limit_of(const model::Allocation& alloc) {
-  std::int32_t lowest = 0;
-  for (const auto& [name, task] : alloc.task_states)
-    if (task.restart_max_parallel > 0 && (lowest == 0 || task.restart_max_parallel < lowest))
-      lowest = task.restart_max_parallel;
-  return lowest;
-}
+std::int32_t restart_limit_of(const model::Allocation& alloc) { return scheduler::restart_limit(alloc); }
 
-/// What one decision finds. An instance is a name, or for a system job a node.
+/// What one decision finds.
 struct RestartTurns::Survey {
   Now now;
   const state::State& state;
   const model::Job& job;
   const model::TaskGroup& group;
-  bool is_system = job.type == "system";
+  scheduler::Roster roster;
   Duration min_healthy_time = usual_min_healthy_time;
   Duration timeout = usual_min_healthy_time + usual_healthy_deadline;
-  std::set<std::string_view> instances{};
-  std::set<std::string_view> in_service{};
-  std::int64_t busy = 0;  // allocations that have a turn or are being replaced
-  Allocs waiting{};       // they wait without a turn
-  Allocs ready{};         // those of `waiting` that may get one
+  Allocs waiting{};  // they wait without a turn
+  Allocs ready{};    // those of `waiting` that may get one
   bool was_halted = false;
-  std::string overdue{};   // names an allocation that has not come back from its turn
-  std::string obstacle{};  // names an allocation that is out of service
+  std::string overdue{};  // names an allocation that has not come back from its turn
   std::map<std::string, model::RestartTurn> turns{};
   std::map<std::string, Steady> steady{};
   std::map<std::string, Instant> due_at{};
@@ -104,21 +85,18 @@ struct RestartTurns::Survey {
     if (at > now.instant) look_again_at = std::min(look_again_at, at);
     return at <= now.instant;
   }
-  static std::string about(const model::Allocation& alloc, std::string_view what) {
-    return fmt::format("allocation {:.8} on {} {}", alloc.id, alloc.node_name, what);
-  }
 };
 
 RestartTurns::Decision RestartTurns::decide(Now now, const state::State& state, const model::Job& job,
                                             const model::TaskGroup& group, const Allocs& allocs) {
-  Survey survey{now, state, job, group};
+  Survey survey{now, state, job, group, {state, job, group, scheduler::Roster::Purpose::restart, allocs}};
   if (group.update && group.update->healthy_deadline > Duration{}) {
     survey.min_healthy_time = group.update->min_healthy_time;
     survey.timeout = group.update->min_healthy_time + group.update->healthy_deadline;
   }
   survey.was_halted = std::ranges::any_of(
       allocs, [](const auto* one) { return !one->terminal() && !stored_turn(*one).halted.empty(); });
-  for (const model::Allocation* const alloc : allocs) add(survey, *alloc);
+  for (const auto& [id, instance] : survey.roster.instances()) add(survey, *instance.alloc);
   give_turns(survey);
   steady_ = std::move(survey.steady);
   due_at_ = std::move(survey.due_at);
@@ -133,33 +111,20 @@ RestartTurns::Decision RestartTurns::decide(Now now, const state::State& state, 
 }
 
 void RestartTurns::add(Survey& survey, const model::Allocation& alloc) const {
-  const auto node = survey.state.node(alloc.node_id);
-  const model::Serving serving = model::serving_of(alloc, node.get());
-  const std::string_view instance = survey.is_system ? alloc.node_id : alloc.name;
-  if (alloc.client_status == model::ClientStatus::failed && !alloc.server_terminal() && node != nullptr &&
-      node->ready() && !scheduler::is_older(alloc, survey.job))
-    survey.instances.insert(instance);
-  if (serving == model::Serving::stopped || serving == model::Serving::node_unreachable) return;
-  survey.instances.insert(instance);
-
-  const bool serves = serving == model::Serving::serving;
-  const bool steady = serves && !has_restart_ahead(alloc) && is_steady(survey, alloc);
+  using enum scheduler::Roster::Standing;
+  const auto standing = survey.roster.instances().at(alloc.id).standing;
+  if (standing == failed || standing == unreachable) return;
+  const bool steady = standing != failing && !has_restart_ahead(alloc) && is_steady(survey, alloc);
   const bool waits = restart_limit_of(alloc) > 0;
-  if (!steady) survey.obstacle = Survey::about(alloc, "does not serve");
-  if ((alloc.desired_transition.has_restart_turn() && !steady) || (waits && !serves)) {
-    add_waiting_tasks(survey.turns[alloc.id] = {.tasks = stored_turn(alloc).tasks}, alloc, !serves);
+  const bool flaps =
+      model::serving_if_reachable(alloc) == model::Serving::checks_failing && !model::fails_steadily(alloc);
+  if ((alloc.desired_transition.has_restart_turn() && !steady) || (waits && standing == failing && !flaps)) {
+    add_waiting_tasks(survey.turns[alloc.id] = {.tasks = stored_turn(alloc).tasks}, alloc, standing == failing);
     return note_holder(survey, alloc);
   }
+  if (standing == serving && !steady) survey.roster.correct(alloc, unproven, false);
   if (waits) survey.waiting.push_back(&alloc);
-  const auto successor = survey.state.alloc(alloc.next_allocation);
-  if (alloc.desired_transition.migrate.value_or(false) || (node->drain_strategy && !survey.is_system) ||
-      (successor != nullptr && !successor->terminal())) {
-    ++survey.busy;
-    survey.obstacle = Survey::about(alloc, "is being replaced");
-  } else if (steady) {
-    if (survey.is_system || !is_unpromoted_canary(survey.state, alloc)) survey.in_service.insert(instance);
-    if (waits) survey.ready.push_back(&alloc);
-  }
+  if (waits && (flaps || (standing == serving && steady))) survey.ready.push_back(&alloc);
 }
 
 bool RestartTurns::is_steady(Survey& survey, const model::Allocation& alloc) const {
@@ -176,34 +141,27 @@ bool RestartTurns::is_steady(Survey& survey, const model::Allocation& alloc) con
 }
 
 void RestartTurns::note_holder(Survey& survey, const model::Allocation& alloc) const {
-  ++survey.busy;
+  survey.roster.correct(alloc, scheduler::Roster::Standing::failing, true);
   const auto known = due_at_.find(alloc.id);
   const Instant due_at = known != due_at_.end() ? known->second : survey.now.instant + survey.timeout;
   survey.due_at.emplace(alloc.id, due_at);
   if (survey.has_reached(due_at) || survey.was_halted)
-    survey.overdue = Survey::about(alloc, "does not serve after its restart");
+    survey.overdue = fmt::format("allocation {:.8} on {} does not serve after its restart", alloc.id, alloc.node_name);
 }
 
 void RestartTurns::give_turns(Survey& survey) {
-  const std::int64_t wanted = survey.is_system ? std::ssize(survey.instances) : survey.group.count.value_or(1);
-  const std::int64_t out_of_service = std::max(wanted - std::ssize(survey.in_service), survey.busy);
   std::string why =
       !survey.overdue.empty() ? survey.overdue : scheduling_under_way(survey.state, survey.job, survey.group.name);
   // The longest running goes first, so that frequent changes still reach every allocation.
   std::ranges::sort(survey.ready, {}, [](const model::Allocation* one) {
     return std::tuple(latest_task_start(*one), std::string_view(one->id));
   });
-  std::int64_t given = 0;
-  for (const model::Allocation* const alloc : survey.ready) {
-    if (!why.empty() || out_of_service + given >= restart_limit_of(*alloc)) break;
-    add_waiting_tasks(survey.turns[alloc->id], *alloc, true);
-    ++given;
-  }
-  const bool advances = given > 0 || survey.waiting.empty();
+  const Allocs given = why.empty() ? survey.roster.take_some(survey.ready) : Allocs{};
+  for (const model::Allocation* const alloc : given) add_waiting_tasks(survey.turns[alloc->id], *alloc, true);
+  const bool advances = !given.empty() || survey.waiting.empty();
   if (advances || !halt_at_) halt_at_ = survey.now.instant + survey.timeout;
   if (advances || (!survey.was_halted && survey.overdue.empty() && !survey.has_reached(*halt_at_))) return;
-  if (why.empty()) why = survey.obstacle;
-  if (why.empty()) why = fmt::format("only {} of {} allocations serve", survey.in_service.size(), wanted);
+  if (why.empty()) why = survey.roster.obstacle_for(*survey.waiting.front()).text;
   // The first reason stays, because each new one would be a write and a task event for the whole group.
   for (const model::Allocation* const alloc : survey.waiting) {
     const std::string told = stored_turn(*alloc).halted;

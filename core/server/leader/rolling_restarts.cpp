@@ -106,7 +106,7 @@ void RollingRestarts::propose(Now now, const model::Job& job, const std::map<std
     rolls_.at(key).is_proposing = false;
     look_by(key, at.instant + (outcome.is_applied() ? gathering_window : 1s));
   };
-  leader_.propose(now, std::move(command), {.then = then}, effects);
+  leader_.propose(now, std::move(command), {.then = then, .takes_instances = true}, effects);
 }
 
 }  // namespace core::server

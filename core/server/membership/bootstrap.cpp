@@ -1,4 +1,5 @@
 #include "core/server/membership/bootstrap.hpp"
+#include "core/base/backoff.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -108,7 +109,7 @@ void Bootstrap::peers_answered(Turn& turn, const std::string& server_id, bool la
   // The server disagreed or did not answer, so retry with backoff.
   if (ask_peers_again_ != Instant::never()) return;
   peer_attempts_ = std::min(peer_attempts_ + 1, max_peer_attempts);
-  ask_peers_again_ = turn.now.instant + ask_peers_interval * (1 << (peer_attempts_ - 1));
+  ask_peers_again_ = turn.now.instant + base::Backoff{ask_peers_interval}.after(peer_attempts_ - 1);
 }
 
 }  // namespace core::server

@@ -44,9 +44,11 @@ void join_mesh(json::object& group) {
   service["Connect"] = std::move(connect);
 }
 
-// A group has one service with a check if it has a network. The service keeps the settings that were drawn for it.
+// A group with a network has a service with a check, which keeps the settings that were drawn for it. A second service
+// has a role check that passes only on instance 0.
 void complete_service(const json::value& name, json::object& group) {
   const json::object drawn = group.contains("Services") ? group.at("Services").at(0).as_object() : json::object();
+  const bool has_standbys = group.contains("Services") && group.at("Services").as_array().size() > 1;
   group.erase("Services");
   if (!group.contains("Networks")) return;
   const json::object check{{"Type", "http"}, {"Path", "/"}, {"Interval", 3'000'000'000}, {"Timeout", 1'000'000'000}};
@@ -54,6 +56,15 @@ void complete_service(const json::value& name, json::object& group) {
   if (drawn.contains("OnlyServing")) service["OnlyServing"] = drawn.at("OnlyServing");
   if (drawn.contains("Provider") && !drawn.contains("Connect")) service["Provider"] = drawn.at("Provider");
   group["Services"].emplace_array().emplace_back(std::move(service));
+  if (has_standbys) {
+    json::object primary = group.at("Services").at(0).as_object();
+    primary["Name"] = std::string(name.as_string()) + "-primary";
+    json::object& role = primary.at("Checks").at(0).as_object();
+    role["Path"] = "/primary";
+    role["OnUpdate"] = "ignore";
+    role["FailuresBeforeCritical"] = 2;
+    group.at("Services").as_array().emplace_back(std::move(primary));
+  }
   if (group.at("Networks").at(0).as_object().contains("Mode")) join_mesh(group);
 }
 
@@ -86,9 +97,37 @@ void draw_blocks(const Drawing& drawing, Block::Of of, json::object& into) {
       into[block.key] = block.draw(drawing);
 }
 
+// Gives the group one of the shapes in which a job is its own obstacle.
+void reshape(const Drawing& drawing, json::object& group) {
+  enum class Shape { standbys, port_on_each_node, distinct_hosts, full_cluster, failed_instances };
+  using enum Shape;
+  const Shape shape =
+      drawing.dice.one_of({standbys, standbys, port_on_each_node, distinct_hosts, full_cluster, failed_instances});
+  const auto list_of = [](const json::object& item) { return json::array(1, item); };
+  group["Count"] =
+      shape == standbys || shape == failed_instances ? 3 : std::min<std::int64_t>(std::ssize(drawing.nodes), 5);
+  if (shape == standbys) {
+    group["Networks"] = list_of({{"DynamicPorts", list_of({{"Label", "http"}})}});
+    group["Services"] = json::array(2, json::object{{"OnlyServing", drawing.dice.chance(50)}});
+  }
+  if (shape == port_on_each_node)
+    group["Networks"] = list_of({{"ReservedPorts", list_of({{"Label", "http"}, {"Value", 8082}})}});
+  if (shape == distinct_hosts) group["Constraints"] = list_of({{"Operand", "distinct_hosts"}, {"RTarget", "true"}});
+  if (shape == full_cluster) {
+    json::object& resources = group.at("Tasks").at(0).at("Resources").as_object();
+    resources["MemoryMB"] = drawing.nodes.front()->node_resources.memory.memory_mb * 55 / 100;
+    resources.erase("MemoryMaxMB");
+  }
+  if (shape == failed_instances) {
+    group["RestartPolicy"] = json::object{{"Attempts", 0}, {"Mode", "fail"}};
+    group["ReschedulePolicy"] = json::object{{"Attempts", 0}, {"Unlimited", false}};
+  }
+}
+
 json::object draw_group(const Drawing& drawing, const char* name) {
   json::object group{{"Name", name}};
   draw_blocks(drawing, Block::Of::group, group);
+  if (drawing.mix.has("shapes") && drawing.type == "service") reshape(drawing, group);
   return group;
 }
 

@@ -258,7 +258,8 @@ class Ending {
               !seen.emplace(service.name, service.port_label).second)
             continue;
           // SERVING and LISTED check that such a service is withheld in time.
-          const bool may_be_withheld = service.only_serving && !serving_truth(cluster_, node, *alloc).serves();
+          const bool may_be_withheld = service.only_serving && (!serving_truth(cluster_, node, *alloc).serves() ||
+                                                                !promises::serves_as_a_whole(*alloc, service.name));
           Offered& offered = must && !may_be_withheld ? offers.must : offers.may;
           offered.emplace(alloc->id, service.name);
           if (!of_nomad && sidecar_port(*group, service)) offered.emplace(alloc->id, service.name + "-sidecar-proxy");

@@ -17,6 +17,7 @@
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/rollouts.hpp"
+#include "simulator/rules/jobs/room.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
 
 namespace simulator::promises {
@@ -103,7 +104,7 @@ class Availability final : public Promise {
       return std::nullopt;
     const auto passes = [&](const State& state) {
       const Alloc then = state.alloc(after.id);
-      return then != nullptr && health_of(*then) == true && then->unhealthy_checks.empty();
+      return then != nullptr && health_of(*then) == true && (passes_checks(*then) || is_flapping(*then));
     };
     const bool is_long_known =
         !passes(change.before) && change.hosts != nullptr && change.hosts->serves(after) == false;
@@ -112,12 +113,12 @@ class Availability final : public Promise {
                : fmt::format("the canary {} is promoted while its checks fail", title_of(after));
   }
 
-  Floor floor_of(WallTime now, const State& state, const Group& group, Cause cause,
+  Floor floor_of(const Change& change, const State& state, const Group& group, Cause cause,
                  const model::Allocation& taken) const {
     switch (cause) {
       case Cause::migration: {
         const auto drain = state.node(taken.node_id)->drain_strategy;
-        if (drain && drain->is_over(now + terms_.clock_error)) return {};
+        if (drain && drain->is_over(change.now + terms_.clock_error)) return {};
         // Such a migration takes nothing away until its replacement serves, which OVERLAP checks.
         if (group.spec->migrate && group.spec->migrate->start_before_stop && !has_one_writer(*group.spec) &&
             !has_one_writer(spec_of(taken)))
@@ -137,7 +138,13 @@ class Availability final : public Promise {
       }
       case Cause::lower_count:
         if (has_fixed_indexes(*group.job, *group.spec) || is_on_trial(state, taken) || has_duplicates(group)) return {};
-        return {group.count(), "a lower count"};
+        if (std::ranges::none_of(change.allocs, [&](const auto& one) {
+              return one.before != nullptr && one.after != nullptr && one.after->server_terminal() &&
+                     gives_its_room(change, *one.after);
+            }))
+          return {group.count(), "a lower count"};
+        return {rolls(*group.job, *group.spec) ? group.count() - group.spec->update->max_parallel : 0,
+                "a lower count that needs room"};
     }
     return {};
   }
@@ -163,21 +170,21 @@ class Availability final : public Promise {
     const Alloc later = change.after.alloc(alloc.id);
     const Alloc latest = change.before.alloc(alloc.id);
     const model::Allocation& decided = later != nullptr && later != latest ? *later : alloc;
+    const bool is_in_service =
+        passes_checks(alloc) ? serves(change, state, group, alloc) : counts_as_serving(state, alloc);
     if (cause == Cause::lower_count)
-      return decided.desired_description != "alloc not needed due to job update" && serves(change, state, group, alloc);
-    // An update in place keeps a mark that was set while its plan was made. That mark is not the plan's decision.
-    const bool is_taken = is_marked(decided) && (is_marked(alloc) || latest == nullptr || !is_marked(*latest));
+      return decided.desired_description != "alloc not needed due to job update" && is_in_service;
+    // The leader orders its marks, turns and plans, so it cannot have missed one. An operator's stop can overtake them.
+    const bool is_taken = is_moved_by_hand(alloc) || is_stranded(change.before, alloc.id)
+                              ? is_marked(alloc)
+                              : is_marked(decided) || (later != nullptr && is_marked(*later));
     if (decided.server_terminal() || is_taken || awaits_its_stop(change.after, decided) ||
         (cause == Cause::migration && !health_of(alloc)))
-      return false;
-    // The leader orders its own marks and turns, so it cannot have missed one.
-    if (cause != Cause::update && later != nullptr &&
-        ((is_migrating(*later) && !is_moved_by_hand(alloc)) || later->desired_transition.has_restart_turn()))
       return false;
     const bool ignores_checks = cause == Cause::update ? !updates_heed_checks(spec_of(alloc))
                                                        : cause == Cause::migration && group.spec->migrate &&
                                                              group.spec->migrate->health_check != "checks";
-    return ignores_checks ? alloc.serves() : serves(change, state, group, alloc);
+    return ignores_checks ? alloc.serves() : is_in_service;
   }
 
   Wrong judge_group(const Change& change, const State& state, Cause cause, const Allocs& taken) const {
@@ -189,7 +196,7 @@ class Availability final : public Promise {
     for (const Alloc& one : taken) {
       const Alloc then = state.alloc(one->id);
       if (!serves(change, state, group, *then) || then->desired_transition.has_restart_turn()) continue;
-      if (const Floor floor = floor_of(change.now, state, group, cause, *then); left < floor.instances)
+      if (const Floor floor = floor_of(change, state, group, cause, *then); left < floor.instances)
         return fmt::format("{} takes {} away and leaves {} serving in {}, which needs {}", floor.action,
                            title_of(*then), left, group.title(), floor.instances);
     }

@@ -8,6 +8,7 @@
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/pairs.hpp"
+#include "simulator/rules/jobs/room.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
 
 namespace simulator::promises {
@@ -84,18 +85,30 @@ class Drains final : public Promise {
     return std::ranges::none_of(change.allocs, replaces) && !change.was_right([&](const State& state) {
       const auto node = state.node(alloc.node_id);
       return node == nullptr || !node->drain_strategy || node->drain_strategy->is_over(WallTime{alloc.modify_time}) ||
-             !has_other_node(state, alloc);
+             !has_other_node(change, state, alloc);
     });
   }
 
-  // Whether another node could run the allocation if it had the capacity.
-  static bool has_other_node(const State& state, const model::Allocation& alloc) {
+  // Whether another node could run the allocation if the other jobs left it.
+  static bool has_other_node(const Change& change, const State& state, const model::Allocation& alloc) {
     const Group group = bare_group_in(state, alloc);
     if (group.spec == nullptr || wants_distinct(*group.job, *group.spec)) return false;
     if (wants_distinct(*alloc.job, spec_of(alloc))) return false;  // a replacement may keep the old version
+    Outlook alone{state};
+    for (const auto& [before, after] : change.allocs)
+      if (before == nullptr) alone.added.push_back(after);
+    bool is_elsewhere = !alone.added.empty();
+    state.allocs("", [&](const Alloc& one) {
+      if (one->job_id != alloc.job_id || one->terminal())
+        alone.removed.push_back(one);
+      else
+        is_elsewhere |= one->node_id != alloc.node_id;
+      return true;
+    });
     // A node does not count if its driver is unhealthy, or if the volume is taken or is tied to another node.
     const auto may_take = [&](const model::Job& job, const model::TaskGroup& spec, const model::Node& node) {
-      return may_run_on(job, without_free_volumes(state, job, spec, node), node) == true;
+      return may_run_on(job, without_free_volumes(state, job, spec, node), node) == true &&
+             (!is_elsewhere || has_room(alone, job, spec, node));
     };
     bool found = false;
     state.nodes("", [&](const Ref<model::Node>& other) {
@@ -156,7 +169,24 @@ class Drains final : public Promise {
         debts.push_back(fmt::format("the drain of {} does not stop {}", node.name, title_of(*alloc)));
       else if (alloc->job->type == "service" && !is_migrating(*alloc) && is_all_healthy(moment.state, *alloc))
         debts.push_back(fmt::format("the drain of {} does not migrate {}", node.name, title_of(*alloc)));
+      else if (is_migrating(*alloc) && waits_for_own_port(moment, *alloc))
+        debts.push_back(fmt::format("the drain of {} waits for a port that the group of {} holds on every node",
+                                    node.name, title_of(*alloc)));
     }
+  }
+
+  static bool waits_for_own_port(const Moment& moment, const model::Allocation& alloc) {
+    const Group group = group_in(moment.state, alloc);
+    if (!group.is_wanted() || !has_version(alloc, *group.job) ||
+        (group.spec->migrate && group.spec->migrate->start_before_stop) || group.spec->networks.empty() ||
+        std::ranges::all_of(group.spec->networks[0].reserved_ports, &model::Port::ignore_collision))
+      return false;
+    return std::ranges::all_of(moment.nodes, [&](const Ref<model::Node>& node) {
+      return !node->ready() || std::ranges::any_of(group.allocs, [&](const Alloc& one) {
+        return one->node_id == node->id && !one->terminal() && one->next_allocation.empty() &&
+               has_version(*one, *group.job);
+      });
+    });
   }
 
   static bool is_all_healthy(const State& state, const model::Allocation& alloc) {

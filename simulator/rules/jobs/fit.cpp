@@ -148,4 +148,9 @@ bool breaks_distinct(const State& state, const model::Job& job, const model::Tas
   });
 }
 
+bool prefers_nodes(const model::Job& job, const model::TaskGroup& group) {
+  return job.spreads.size() + group.spreads.size() + job.affinities.size() + group.affinities.size() > 0 ||
+         std::ranges::any_of(group.tasks, [](const model::Task& task) { return !task.affinities.empty(); });
+}
+
 }  // namespace simulator::promises

@@ -23,4 +23,7 @@ bool wants_distinct(const model::Job& job, const model::TaskGroup& group);
 bool breaks_distinct(const State& state, const model::Job& job, const model::TaskGroup& group, const model::Node& node,
                      const Allocs& others);
 
+/// Whether the group has a spread or an affinity.
+bool prefers_nodes(const model::Job& job, const model::TaskGroup& group);
+
 }  // namespace simulator::promises

@@ -1,7 +1,8 @@
 // INSTANCES: a group of a service or batch job never has more live allocations than its count plus its canaries. It
 // eventually reaches its count, with a unique index for each allocation. Lost, disconnected and migrating allocations
 // are replaced regardless of any deployment. Batch work that was killed is run again, unless a drain ended it.
-// Until canaries are promoted, the count of the old version applies. An index above the count is only ever inherited.
+// Until canaries are promoted, the count of the old version applies. Otherwise an index above the count stays only
+// while it serves in place of a lower one.
 #include <algorithm>
 #include <array>
 #include <map>
@@ -53,16 +54,24 @@ class Instances final : public Promise {
       if (!group.is_wanted() || is_per_node(*group.job)) continue;
       std::set<std::string_view> names;
       std::int64_t settled = 0;
+      std::int64_t serving = 0;
+      Allocs stand_ins;
       for (const Alloc& alloc : group.allocs) {
         if (is_on_trial(moment.state, *alloc) || !is_settled(moment.state, *alloc)) continue;
         if (outgoing_of(moment.state, *alloc) != nullptr) continue;
-        ++settled;
+        serving += counts_as_serving(moment.state, *alloc) && !alloc->desired_transition.has_restart_turn() ? 1 : 0;
+        if (may_stand_in(moment.state, group, *alloc))
+          stand_ins.push_back(alloc);
+        else
+          ++settled;
         if (!names.insert(alloc->name).second)
           debts.push_back(fmt::format("allocation name {} is used twice", alloc->name));
-        if (alloc->index() >= group.count() && has_fixed_indexes(*group.job, *group.spec) &&
-            has_version(*alloc, *group.job) && !past_.is_held(moment.state, group))
+        if (alloc->index() >= group.count() && !may_stand_in(moment.state, group, *alloc) &&
+            !past_.is_held(moment.state, group))
           debts.push_back(fmt::format("{} has an index that is too high for its group's count", title_of(*alloc)));
       }
+      if (!stand_ins.empty() && serving > allowed_count(moment.state, group))
+        debts.push_back(title_of(*stand_ins.front()) + " is above the count, and stays although enough others serve");
       if (settled > allowed_count(moment.state, group))
         debts.push_back(group.title() + " has more live allocations than its count");
       if (settled >= group.count()) continue;
@@ -85,6 +94,11 @@ class Instances final : public Promise {
     for (const Alloc& alloc : allocs)
       if (!alloc->server_terminal() && !is_on_trial(state, *alloc)) names.insert(alloc->name);
     earlier_instances_[group_version(job, spec)] = std::ssize(names);
+  }
+
+  static bool may_stand_in(const State& state, const Group& group, const model::Allocation& alloc) {
+    return alloc.index() >= group.count() && !has_fixed_indexes(*group.job, *group.spec) &&
+           counts_as_serving(state, alloc);
   }
 
   static bool may_have_its_index(const State& state, const model::Allocation& placed) {
@@ -115,7 +129,7 @@ class Instances final : public Promise {
     std::int64_t live = std::ranges::count_if(group.allocs, [&](const Alloc& alloc) {
       const Alloc later = change.after.alloc(alloc->id);
       return counts(*alloc) && is_on_ready_node(state, *alloc) && later != nullptr && is_live(*later) &&
-             outgoing_of(change.after, *later) == nullptr;
+             outgoing_of(change.after, *later) == nullptr && (is_canary(placed) || !may_stand_in(state, group, *alloc));
     });
     bool adds = false;
     for (const auto& [before, after] : change.allocs) {
@@ -192,7 +206,7 @@ class Instances final : public Promise {
     for (const Alloc& alloc : group.allocs) {
       const bool is_done = ends && alloc->client_status == model::ClientStatus::complete && !was_cut_short(*alloc);
       const bool is_replaced = alloc->terminal() && !alloc->next_allocation.empty();
-      if (is_on_trial(moment.state, *alloc) || (is_replaced && !is_done)) continue;
+      if (is_on_trial(moment.state, *alloc) || (is_replaced && !is_done) || alloc->index() >= group.count()) continue;
       const bool is_lost = alloc->client_status == model::ClientStatus::lost || !alloc->alloc_states.empty();
       if (!alloc->terminal() || (is_done && has_version(*alloc, *group.job)) ||
           (is_lost && is_left_alone(moment, group, *alloc)))

@@ -65,7 +65,7 @@ constexpr checkers::RuleRow job_rows[] = {
         "STICKY", make_sticky_volumes,
         "An instance returns to its sticky host volume, and never gets an empty one or another's without a warning."),
     job_rule("SCALEIN", make_scale_in,
-             "A lower count stops instances that do not serve first, and none before the canaries are promoted."),
+             "A lower count stops only indexes above it, and before the canaries are promoted only for their room."),
     job_rule("VICTIMS", make_victims,
              "Preemption spares a service that cannot lose an allocation if another victim would do."),
     job_rule("NEWNODE", make_new_nodes, "System jobs are scheduled on a new node before other jobs."),

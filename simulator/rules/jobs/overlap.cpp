@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/room.hpp"
@@ -108,6 +109,8 @@ class Overlap final : public Promise {
     if (is_next_batch && updates > spec_of(next).update->max_parallel)
       return fmt::format("is one of {} extra allocations of an update, but max_parallel is {}", updates,
                          spec_of(next).update->max_parallel);
+    // It may stay on its node for the sake of a spread or an affinity.
+    if (next.node_id == old->node_id && prefers_nodes(*next.job, spec_of(next))) return std::nullopt;
     return is_exclusive || next.handover->overlaps() || !spec_of(*old).volumes.empty()
                ? Wrong()
                : judge_lack_of_room(change, next);

@@ -41,9 +41,10 @@ class Resources final : public Promise {
       const auto pool = state.node_pool(alloc.job->node_pool);
       const bool oversubscribes = state.scheduler_config().memory_oversubscription_enabled;
       return (pool != nullptr && pool->scheduler_configuration) ||
-             got.memory.memory_max_mb == (oversubscribes ? asked.memory_max_mb : 0);
+             got.memory.memory_max_mb ==
+                 (oversubscribes ? asked.memory_max_mb + (asked.memory_max_mb > 0 ? asked.secrets_mb : 0) : 0);
     };
-    if (got.memory.memory_mb != asked.memory_mb || !change.was_right(has_right_limit))
+    if (got.memory.memory_mb != asked.memory_mb + asked.secrets_mb || !change.was_right(has_right_limit))
       return "a different amount of memory than requested";
     const model::NodeCpu& cpu = node.node_resources.cpu;
     const std::int64_t mhz = asked.cores > 0 ? asked.cores * (cpu.cpu_shares / cpu.total_cpu_cores) : asked.cpu;

@@ -80,7 +80,7 @@ class RollingRestarts final : public Promise {
       if (const model::TaskState& task = then->task_states.at(name);
           task.restart_max_parallel > 0 && task.restarts == restarts)
         return false;
-    return is_reported_serving(state, *then) &&
+    return counts_as_serving(state, *then) &&
            may_be_over(change.now, last_start(*then), timing_of(group).min_healthy_time);
   }
 
@@ -93,7 +93,7 @@ class RollingRestarts final : public Promise {
                return task.second.restarts > 0 && task.second.state == model::TaskRunState::pending;
              });
     };
-    if (waits(alloc) && !is_reported_serving(moment.state, alloc))
+    if (waits(alloc) && !counts_as_serving(moment.state, alloc) && !is_flapping(alloc))
       return fmt::format("does not serve, but has waited for its restart since index {}", alloc.modify_index);
     if (has_turn(alloc)) return is_steady(alloc) ? Wrong("serves, but keeps its turn to restart") : Wrong();
     const auto is_in_service = [&](const Alloc& one) {

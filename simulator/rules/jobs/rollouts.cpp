@@ -66,7 +66,7 @@ bool is_complete(const State& state, const model::Deployment& deployment, const 
   if (awaits_promotion(deployment, group))
     return std::ranges::count_if(allocs_in(state, deployment, group), [&](const Alloc& alloc) {
              return is_canary(*alloc) && alloc->serves() && is_on_ready_node(state, *alloc) &&
-                    (alloc->unhealthy_checks.empty() || spec_of(*alloc).update->health_check != "checks") &&
+                    (passes_checks(*alloc) || spec_of(*alloc).update->health_check != "checks") &&
                     health_of(*alloc) == true;
            }) >= deployment.task_groups.at(group).desired_canaries;
   return is_all_in_order(state, group_in(state, *state.job(deployment.namespace_, deployment.job_id), group));
@@ -96,7 +96,7 @@ bool may_succeed(const State& state, const model::Deployment& deployment) {
       if (alloc->deployment_id == deployment.id && health_of(*alloc) == true) proven.insert(Past::place_of(*alloc));
     const auto is_behind = [&](const Alloc& alloc) {
       if (!is_settled(state, *alloc) || !state.node(alloc->node_id)->ready()) return false;
-      if (proven.contains(Past::place_of(*alloc))) return false;
+      if (proven.contains(Past::place_of(*alloc)) || alloc->index() >= group.count()) return false;
       if (is_per_node(*job) && may_run_on(*job, *group.spec, *state.node(alloc->node_id)) == false) return false;
       // A node without capacity for the new version of a system job keeps the old version. If the job has several
       // groups, another group may use the free capacity.
@@ -104,7 +104,9 @@ bool may_succeed(const State& state, const model::Deployment& deployment) {
         return job->task_groups.size() == 1 && has_room(state, *job, *group.spec, *state.node(alloc->node_id));
       return !has_version(*alloc, *job) || (alloc->deployment_id == deployment.id && health_of(*alloc) != true);
     };
-    const auto is_good = [&](const Alloc& alloc) { return is_settled(state, *alloc) && !is_behind(alloc); };
+    const auto is_good = [&](const Alloc& alloc) {
+      return is_settled(state, *alloc) && alloc->index() < group.count() && !is_behind(alloc);
+    };
     // The plan that completes the deployment also stops surplus allocations.
     if (!is_per_node(*job) && std::ranges::count_if(group.allocs, is_good) >= group.count()) return true;
     return std::ranges::none_of(group.allocs, is_behind);
@@ -112,13 +114,7 @@ bool may_succeed(const State& state, const model::Deployment& deployment) {
 }
 
 bool updates_heed_checks(const model::TaskGroup& group) {
-  const auto ignores_any = [](const std::vector<model::Service>& services) {
-    return std::ranges::any_of(services, [](const model::Service& service) {
-      return std::ranges::count(service.checks, "ignore", &model::ServiceCheck::on_update) > 0;
-    });
-  };
-  return (!group.update || group.update->health_check == "checks") && !ignores_any(group.services) &&
-         std::ranges::none_of(group.tasks, ignores_any, &model::Task::services);
+  return !group.update || group.update->health_check == "checks";
 }
 
 }  // namespace simulator::promises

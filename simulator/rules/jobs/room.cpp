@@ -93,7 +93,7 @@ Amount needs_of(const model::TaskGroup& group, const model::Node& node) {
   const model::NodeCpu& cpu = node.node_resources.cpu;
   const std::int64_t core_mhz = cpu.cpu_shares / std::max<std::int64_t>(1, cpu.total_cpu_cores);
   return {peak_of(group, [&](const model::Resources& one) { return one.cores > 0 ? one.cores * core_mhz : one.cpu; }),
-          peak_of(group, [](const model::Resources& one) { return one.memory_mb; }),
+          peak_of(group, [](const model::Resources& one) { return one.memory_mb + one.secrets_mb; }),
           group.ephemeral_disk.value_or(model::EphemeralDisk{}).size_mb};
 }
 
@@ -239,6 +239,20 @@ void owe_placement(const Moment& moment, const Group& group, const model::Job* o
   const auto node = takes(*group.job);
   if (node == moment.nodes.end() || (older != nullptr && takes(*older) == moment.nodes.end())) return;
   debts.push_back(fmt::format("{}, although {} has enough capacity", what, (*node)->name));
+}
+
+bool gives_its_room(const Change& change, const model::Allocation& stopped) {
+  Allocs placed;
+  for (const auto& [before, after] : change.allocs)
+    if (before == nullptr) placed.push_back(after);
+  return std::ranges::any_of(placed, [&](const Alloc& one) {
+    return (one->node_id == stopped.node_id || wants_distinct(*one->job, spec_of(*one))) &&
+           change.was_right([&](const State& state) {
+             Outlook outlook{state, placed};
+             std::erase(outlook.added, one);
+             return !has_room(outlook, *one->job, spec_of(*one), *change.after.node(one->node_id));
+           });
+  });
 }
 
 }  // namespace simulator::promises

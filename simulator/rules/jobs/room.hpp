@@ -61,6 +61,8 @@ inline bool has_room(const State& state, const model::Job& job, const model::Tas
 /// Like has_room(), but after evicting the preemptible allocations with a priority lower than `below`.
 bool has_room_by_eviction(const State& state, const model::Job& job, const model::TaskGroup& group,
                           const model::Node& node, std::int32_t below);
+/// Whether the change places an allocation that had no room without the one that it stops.
+bool gives_its_room(const Change& change, const model::Allocation& stopped);
 /// Whether the scheduler configuration enables preemption for the job's type.
 bool may_preempt(const State& state, const model::Job& job);
 /// The minimum priority difference for preemption.

@@ -146,9 +146,53 @@ bool is_stranded(const State& state, const std::string& alloc_id) {
 
 bool is_migrating(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
 
+bool passes_checks(const model::Allocation& alloc) {
+  return std::ranges::all_of(alloc.unhealthy_checks, &model::UnhealthyCheck::ignored);
+}
+
+bool is_flapping(const model::Allocation& alloc) {
+  return !passes_checks(alloc) &&
+         std::ranges::all_of(alloc.unhealthy_checks, [](const auto& one) { return one.ignored || one.flapping; });
+}
+
 bool is_reported_serving(const State& state, const model::Allocation& alloc) {
+  return passes_checks(alloc) && is_reported_up(state, alloc);
+}
+
+bool counts_as_serving(const State& state, const model::Allocation& alloc) {
+  const bool needs_first_pass = !spec_of(alloc).update || spec_of(alloc).update->health_check == "checks";
+  return is_reported_up(state, alloc) && std::ranges::all_of(alloc.unhealthy_checks, [&](const auto& one) {
+           return one.ignored || (one.pending && !needs_first_pass);
+         });
+}
+
+std::optional<bool> is_reported_listed(const State& state, const model::Allocation& alloc, const std::string& service) {
+  std::optional<bool> out =
+      is_reported_up(state, alloc) && std::ranges::count(alloc.services, service, &model::ServiceInstance::name) > 0;
+  for (const model::UnhealthyCheck& check : alloc.unhealthy_checks)
+    if (out != false && check.service == service)
+      out = check.flapping || !check.service_id.empty() ? std::nullopt : std::optional(false);
+  return out;
+}
+
+// The checks of a simulated task pass and fail together, apart from role checks.
+bool serves_as_a_whole(const model::Allocation& alloc, const std::string& service) {
+  bool has_any = false, has_own = false, has_role = false;
+  const auto look_at = [&](const std::vector<model::Service>& services) {
+    for (const model::Service& one : services)
+      for (const model::ServiceCheck& check : one.checks) {
+        has_any = true;
+        if (one.name == service) (check.on_update == "ignore" ? has_role : has_own) = true;
+      }
+  };
+  look_at(spec_of(alloc).services);
+  for (const model::Task& task : spec_of(alloc).tasks) look_at(task.services);
+  return has_own == has_any && !has_role && !is_flapping(alloc);
+}
+
+bool is_reported_up(const State& state, const model::Allocation& alloc) {
   const auto node = state.node(alloc.node_id);
-  if (!alloc.serves() || alloc.tasks_stopping || !alloc.unhealthy_checks.empty() || node == nullptr ||
+  if (!alloc.serves() || alloc.tasks_stopping || node == nullptr ||
       (node->status != model::NodeStatus::ready && node->status != model::NodeStatus::initializing))
     return false;
   int main = 0, running = 0, finished = 0;

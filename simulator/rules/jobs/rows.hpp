@@ -72,6 +72,18 @@ bool is_on_ready_node(const State& state, const model::Allocation& alloc);
 bool is_on_draining_node(const State& state, const model::Allocation& alloc);
 /// Whether the rows say that the allocation serves. The hosts may know better (Hosts::serves).
 bool is_reported_serving(const State& state, const model::Allocation& alloc);
+/// The same, whatever its checks say.
+bool is_reported_up(const State& state, const model::Allocation& alloc);
+/// Whether all checks pass that do not have `on_update = "ignore"`.
+bool passes_checks(const model::Allocation& alloc);
+/// Whether the only checks that count against it are flapping ones.
+bool is_flapping(const model::Allocation& alloc);
+/// Whether it serves, or would but for a check that has never passed and that its updates ignore.
+bool counts_as_serving(const State& state, const model::Allocation& alloc);
+/// Whether discovery must name its instance of the service. Returns nullopt if it may, as a last resort.
+std::optional<bool> is_reported_listed(const State& state, const model::Allocation& alloc, const std::string& service);
+/// Whether the service is judged by the same checks as the whole allocation, and none flaps.
+bool serves_as_a_whole(const model::Allocation& alloc, const std::string& service);
 /// Whether any main task exited without being killed.
 bool ended_by_itself(const model::Allocation& alloc);
 /// Whether the allocation is live on a ready node and is not marked for migration.

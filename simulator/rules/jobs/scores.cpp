@@ -156,6 +156,9 @@ class Choice {
     // replacement and need not use the same node.
     if (can_keep_disk && !previous->server_terminal())
       return "its sticky disk is on another node, which has enough capacity";
+    // A replacement that starts first is kept off the nodes that are worse than its predecessor's, whatever their
+    // scores.
+    if (alloc_.handover && prefers_nodes(*alloc_.job, group_)) return std::nullopt;
     const std::size_t wanted = std::min({with_room, nodes_to_compare(), scores_shown});
     const std::size_t scored = alloc_.metrics->score_meta_data.size();
     if (scored >= wanted) return std::nullopt;
@@ -195,8 +198,10 @@ class Scores final : public Promise {
         if (after != nullptr && !before->terminal() && after->server_terminal() && !is_replaced(change, *after))
           outlook.removed.push_back(before);
         // A migrating allocation is stopped either before all placements or just before its replacement. The state does
-        // not record which order was used.
-        moves = moves || (after != nullptr && is_migrating(*after));
+        // not record which order was used. The same holds for one above the count.
+        moves = moves || (after != nullptr &&
+                          (is_migrating(*after) || (after->server_terminal() && !is_replaced(change, *after) &&
+                                                    gives_its_room(change, *after))));
         if (after != nullptr && is_migrating(*after) && !is_replaced(change, *after)) return std::nullopt;
         // Skip plans with in-place updates, which may change the allocations that count toward a spread.
         if (after != nullptr && !has_version(*before, *after->job)) return std::nullopt;

@@ -25,6 +25,8 @@ class Statuses final : public Promise {
       if (after == nullptr) continue;
       if (after->create_time == 0 || after->modify_time == 0)
         return fmt::format("evaluation {} of job {} has no create time or modify time", after->id, after->job_id);
+      if (after->status_description.starts_with("internal error"))
+        return fmt::format("a plan of job {} is refused: {}", after->job_id, after->status_description);
       // Each request to stop a job gets an evaluation, also if the job is stopped already.
       const bool is_expected = after->wait_until.is_set() || after->triggered_by == model::EvalTrigger::job_deregister;
       if (before == nullptr && !is_expected && ++evals_without_change_[after->job_id] > max_in_vain)

@@ -91,8 +91,14 @@ class StickyVolumes final : public Promise {
     if (request.read_only) return std::nullopt;
     const std::string writer = std::exchange(writers_[volume->id], alloc.name);
     if (request.access_mode == "single-node-multi-writer" || stays) return std::nullopt;
+    const auto has_finished = [&](const std::string& name) {
+      return is_batch(*alloc.job) && std::ranges::any_of(group_in(state, alloc).allocs, [&](const Alloc& one) {
+               return one->name == name && has_version(*one, *alloc.job) && one->client_terminal() &&
+                      one->next_allocation.empty() && one->followup_eval_id.empty();
+             });
+    };
     for (const auto& [name, home] : homes)
-      if (name != alloc.name && home.volume->id == volume->id && !home.is_released)
+      if (name != alloc.name && home.volume->id == volume->id && !home.is_released && !has_finished(name))
         return "where the sticky volume belongs to " + name;
     const bool is_of_group = writer.starts_with(fmt::format("{}.{}[", alloc.job_id, alloc.task_group));
     if (is_silent && is_of_group && writer != alloc.name)

@@ -63,9 +63,7 @@ class Stops final : public Promise {
     const bool is_old = !has_version(*alloc, *group.job);
     if (is_old && update_between(*alloc->job, *group.job, alloc->task_group) != Update::in_place) return true;
     if (is_old && wants_distinct(*group.job, *group.spec)) return true;
-    if (!is_per_node(*group.job) && !is_canary(*alloc) && alloc->index() >= group.count() &&
-        has_fixed_indexes(*group.job, *group.spec))
-      return true;
+    if (!is_per_node(*group.job) && !is_on_trial(state, *alloc) && alloc->index() >= group.count()) return true;
     if ((is_old || is_per_node(*group.job)) && may_run_on(*group.job, *group.spec, *state.node(alloc->node_id)) != true)
       return true;
     return is_surplus(state, group_in(state, *alloc), *alloc);
@@ -86,7 +84,7 @@ class Stops final : public Promise {
     }
     if (is_per_node(*group.job)) return group.count() == 0;
     if (is_canary(alloc) && group.spec->update && others >= group.spec->update->canary) return true;
-    return others >= group.count() || (is_batch(*group.job) && endings.contains(place));
+    return (is_canary(alloc) && others >= group.count()) || (is_batch(*group.job) && endings.contains(place));
   }
 };
 

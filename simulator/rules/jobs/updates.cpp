@@ -67,7 +67,7 @@ class Updates final : public Promise {
   }
 
   static bool is_in_service(const model::Allocation& alloc) {
-    return alloc.unhealthy_checks.empty() && !alloc.tasks_stopping && !alloc.desired_transition.has_restart_turn();
+    return passes_checks(alloc) && !alloc.tasks_stopping && !alloc.desired_transition.has_restart_turn();
   }
 
   static Wrong judge_stops(const Change& change) {
@@ -106,7 +106,7 @@ class Updates final : public Promise {
       const Alloc next = is_stopped ? change.after.alloc(later->next_allocation) : nullptr;
       const bool is_for_canary = is_per_node(*group.job) && next != nullptr && is_canary(*next);
       healthy_stopped += is_stopped && is_healthy && is_in_service(*alloc) && !is_for_canary ? 1 : 0;
-      not_healthy += is_healthy && (alloc->unhealthy_checks.empty() || !updates_heed_checks(spec_of(*alloc))) ? 0 : 1;
+      not_healthy += is_healthy && (passes_checks(*alloc) || !updates_heed_checks(spec_of(*alloc))) ? 0 : 1;
     }
     const std::int32_t limit = group.spec->update->max_parallel;
     if (stopped <= limit && (healthy_stopped == 0 || healthy_stopped + not_healthy <= limit)) return std::nullopt;
@@ -134,11 +134,6 @@ class Updates final : public Promise {
           health_of(*alloc) == true && is_in_service(*alloc) && is_reported_serving(moment.state, *alloc);
       if (outgoing_of(moment.state, *alloc) != nullptr) return true;
       if (!alloc->terminal() && !is_live(*alloc)) return true;  // a disconnected allocation counts as not healthy
-      // The update does not replace a failed allocation that already had the new tasks, so its instance stays missing.
-      if (!is_per_node(*group.job) && alloc->client_terminal() && !alloc->server_terminal() &&
-          alloc->next_allocation.empty() &&
-          update_between(*alloc->job, *group.job, alloc->task_group) != Update::destructive)
-        return true;
       return has_version(*alloc, *group.job) && !alloc->server_terminal() && !is_well;
     });
   }

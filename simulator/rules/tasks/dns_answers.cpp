@@ -52,9 +52,10 @@ void DnsAnswers::read_state() {
   for (auto& [name, instances] : services_)
     for (auto& [instance, period] : instances) period.to = std::min(period.to, now);
   committed_.allocs("", [&](const promises::Alloc& alloc) {
-    if (!promises::is_reported_serving(committed_, *alloc)) return true;
-    const bool is_avoided = core::model::is_unresponsive(*committed_.node(alloc->node_id));
     for (const core::model::ServiceInstance& instance : alloc->services) {
+      const auto is_listed = promises::is_reported_listed(committed_, *alloc, instance.name);
+      if (is_listed == false) continue;
+      const bool is_avoided = !is_listed || core::model::is_unresponsive(*committed_.node(alloc->node_id));
       const std::string host = instance.address.contains(':') ? '[' + instance.address + ']' : instance.address;
       const core::Address address{core::Address::parse(host + ":1").value_or(core::Address{}).ip,
                                   static_cast<std::uint16_t>(instance.port)};
@@ -162,9 +163,9 @@ bool DnsAnswers::is_connected(NodeId node, core::Duration span) const {
          });
 }
 
-std::optional<bool> DnsAnswers::serves(const std::string& alloc_id) const {
+std::optional<bool> DnsAnswers::serves(const std::string& alloc_id, const std::string& service) const {
   const auto alloc = committed_.alloc(alloc_id);
-  return alloc != nullptr ? known_.serves(*alloc, dns_lag) : std::nullopt;
+  return alloc != nullptr ? known_.serves(*alloc, service, dns_lag) : std::nullopt;
 }
 
 Rule::Wrong DnsAnswers::judge_records(NodeId node, const Query& query, const core::world::AnswerDns& answer) {
@@ -179,7 +180,8 @@ Rule::Wrong DnsAnswers::judge_records(NodeId node, const Query& query, const cor
   for (const core::world::DnsRecord& record : answer.answers) {
     const auto is_named = [&](const auto& one) { return dns_record_names(record, one.first.first); };
     const auto is_fresh = [&](const auto& one) {
-      return is_named(one) && one.second.to >= recently && serves(one.first.second).value_or(true);
+      return is_named(one) && one.second.to >= recently &&
+             serves(one.first.second, std::get<1>(*query.name)).value_or(true);
     };
     if (std::ranges::none_of(instances, is_named))
       return fmt::format("names {}, which never served under that name", record.address.text());

@@ -56,7 +56,7 @@ class DnsAnswers final : public Rule {
   Wrong judge_rights(NodeId node, const Query& query, bool is_refused) const;
   Wrong judge_records(NodeId node, const Query& query, const core::world::AnswerDns& answer);
   bool is_connected(NodeId node, core::Duration span) const;
-  std::optional<bool> serves(const std::string& alloc_id) const;
+  std::optional<bool> serves(const std::string& alloc_id, const std::string& service) const;
 
   const Cluster& cluster_;
   const KnownServing& known_;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "simulator/rules/jobs/rows.hpp"
 #include "simulator/rules/tasks/service_facts.hpp"
 
 namespace simulator::checkers {
@@ -148,6 +149,22 @@ std::optional<bool> KnownServing::serves(const core::model::Allocation& alloc, c
   if (!takes || std::max(truth.since, updated_at(alloc)) > by - *takes || !is_calm_since(host, by - *takes))
     return std::nullopt;
   return truth.serves();
+}
+
+std::optional<bool> KnownServing::serves(const core::model::Allocation& alloc, const std::string& service,
+                                         core::Duration margin) const {
+  const auto whole = serves(alloc, margin);
+  if (!whole || (!*whole && serving_truth(cluster_, alloc).status != ServingTruth::Status::checks_failing))
+    return whole;
+  // Until its last report, it may have been flapping and listed as a last resort.
+  if (!promises::serves_as_a_whole(alloc, service)) return std::nullopt;
+  const auto flapped = flapped_at_.find(alloc.id);
+  return !*whole && flapped != flapped_at_.end() && cluster_.world().now() <= flapped->second + margin ? std::nullopt
+                                                                                                       : whole;
+}
+
+void KnownServing::note_flapping(const core::model::Allocation& alloc) const {
+  if (promises::is_flapping(alloc)) flapped_at_[alloc.id] = cluster_.world().now();
 }
 
 }  // namespace simulator::checkers

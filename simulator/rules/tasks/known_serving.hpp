@@ -24,10 +24,17 @@ class KnownServing {
   void look();
   /// Returns whether the allocation serves, if the servers must have known that for at least `margin`.
   std::optional<bool> serves(const core::model::Allocation& alloc, core::Duration margin = {}) const;
+  /// The same for one of its services, which discovery judges by that service's checks.
+  std::optional<bool> serves(const core::model::Allocation& alloc, const std::string& service,
+                             core::Duration margin) const;
   /// Whether nothing has delayed the messages between this client and the leader during the last `span`.
   bool is_undisturbed(NodeId client, core::Duration span) const;
 
+  /// Call for the stored row before a report changes it.
+  void note_flapping(const core::model::Allocation& alloc) const;
+
  private:
+  mutable std::map<std::string, io_sim::TrueTime> flapped_at_;  // by allocation ID
   std::optional<std::pair<NodeId, core::raft::Term>> leader() const;
   bool is_calm_since(NodeId host, TrueTime since) const;
   TrueTime updated_at(const core::model::Allocation& alloc) const;

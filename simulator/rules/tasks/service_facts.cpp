@@ -98,7 +98,8 @@ std::optional<CheckTruth> truth_of(const AllocSight& sight, const JobCheck& one)
     const io_sim::HostTask* const run = sight.process(task.name);
     if (run == nullptr || !run->listens(sight.at, static_cast<std::uint16_t>(port->value))) continue;
     const io_sim::TrueTime since = run->health_since(sight.at);
-    if (!run->is_healthy(sight.at)) return CheckTruth{false, since};
+    if (!run->is_healthy(sight.at) || (run->life.is_standby && one.check.path == "/primary"))
+      return CheckTruth{false, since};
     out = CheckTruth{true, out ? std::max(out->since, since) : since};
   }
   return out;

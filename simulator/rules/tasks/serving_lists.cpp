@@ -145,14 +145,14 @@ Rule::Wrong ServingLists::judge_instance(const List& list, const core::model::Al
     return fmt::format("{} {} on {}, which {}", is_named ? "names" : "omits", promises::title_of(alloc),
                        alloc.node_name, why);
   };
-  const bool is_registered = std::ranges::count(alloc.services, list.service, &core::model::ServiceInstance::name) > 0;
+  const auto is_listed = promises::is_reported_listed(committed_, alloc, list.service);
   const auto node = committed_.node(alloc.node_id);
   const bool is_avoided =
       !is_named && text.contains("AllocID") && node != nullptr && core::model::is_unresponsive(*node);
   if (list.is_filtered && is_unchanged(list, alloc) && !is_avoided &&
-      is_named != (is_registered && promises::is_reported_serving(committed_, alloc)))
+      is_named != is_listed.value_or(is_named || !text.contains("AllocID")))
     return about(is_named ? "the servers know not to serve" : "the servers know to serve");
-  const auto serves = known_.serves(alloc, margin);
+  const auto serves = known_.serves(alloc, list.service, margin);
   if (!serves) return std::nullopt;
   const ServingTruth truth = serving_truth(cluster_, alloc);
   if (*serves != is_named)

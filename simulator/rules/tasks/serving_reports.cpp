@@ -45,6 +45,7 @@ Rule::Wrong ServingReports::committed(const Commit& commit) {
   for (const core::model::Allocation& report : update->allocs) {
     const auto stored = committed_.alloc(report.id);
     if (stored == nullptr || stored->terminal() || checks_in(promises::spec_of(*stored)).empty()) continue;
+    known_.note_flapping(*stored);
     if (Wrong wrong = count_failures(*stored, report)) return wrong;
   }
   return std::nullopt;
@@ -61,7 +62,7 @@ Rule::Wrong ServingReports::count_failures(const core::model::Allocation& stored
   Watched& watched = watched_[stored.id];
   if (watched.epoch != epoch) watched = {epoch, {}};
   for (const core::model::UnhealthyCheck& check : report.unhealthy_checks) {
-    if (check.pending || std::ranges::count(stored.unhealthy_checks, check) > 0) continue;
+    if (check.pending || check.flapping || std::ranges::count(stored.unhealthy_checks, check) > 0) continue;
     std::vector<TrueTime>& times = watched.failures[{check.service, check.check}];
     // Checks with equal names count once.
     std::erase_if(times, [&](TrueTime at) { return at == now || now - at > std::chrono::minutes(1); });

@@ -157,7 +157,8 @@ class ApiReader {
       }
       if (!results || !results->is_object()) continue;
       for (const auto& result : results->get_object())
-        if (cli::text(result.value(), "Status") != "success") alloc.unhealthy_checks.emplace_back();
+        if (cli::text(result.value(), "Status") != "success" && cli::text(result.value(), "Mode") != "readiness")
+          alloc.unhealthy_checks.emplace_back();
     }
     if (!silent.empty())
       out_.notes.doubts.push_back(

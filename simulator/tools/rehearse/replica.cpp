@@ -9,6 +9,7 @@
 #include "core/describe/json.hpp"
 #include "core/model/device_use.hpp"
 #include "core/model/host_ports.hpp"
+#include "core/model/serving.hpp"
 #include "core/state/schema.hpp"
 #include "simulator/scenario/plugins.hpp"
 #include "simulator/tools/rehearse/chance_doubts.hpp"
@@ -173,7 +174,9 @@ void count_in(model::TaskGroupSummary& summary, model::ClientStatus status) {
 
 void add_failing_checks(Replica& out, const Capture& capture) {
   for (const model::Allocation& alloc : capture.allocs) {
-    if (!alloc.serves() || alloc.unhealthy_checks.empty()) continue;
+    if (!alloc.serves() || std::ranges::all_of(alloc.unhealthy_checks,
+                                               [&](const auto& one) { return core::model::is_ignored(alloc, one); }))
+      continue;
     const GroupKey group{alloc.namespace_, alloc.job_id, alloc.task_group};
     out.failing.insert(alloc.id);
     out.stand_ins.add_check(group);

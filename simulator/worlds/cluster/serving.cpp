@@ -69,6 +69,7 @@ class AllocProcesses {
     for (const core::model::Service& service : services) {
       if (has_sidecar_check(service)) read_port();
       for (const core::model::ServiceCheck& check : service.checks) {
+        if (check.on_update == "ignore") continue;
         if (check.type == "script")
           read_script(check, !check.task_name.empty() ? check.task_name : owner.empty() ? service.task_name : owner);
         else

@@ -28,7 +28,8 @@ struct ServingTruth {
 };
 
 /// An allocation serves if its main tasks run and have received no fatal signal, its host is reachable, and its checks
-/// would pass now. Only the ID, the node name and the job of `alloc` are read.
+/// would pass now, apart from those with `on_update = "ignore"`. Only the ID, the node name and the job of `alloc` are
+/// read.
 ServingTruth serving_truth(const Cluster& cluster, const core::model::Allocation& alloc);
 /// The same, for a caller that knows the host.
 ServingTruth serving_truth(const Cluster& cluster, io_sim::NodeId host, const core::model::Allocation& alloc);

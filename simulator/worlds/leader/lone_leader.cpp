@@ -111,6 +111,10 @@ void LoneLeader::ask_region(std::string, rpc::ApiForward, RegionAnswer, server::
   core::check(false, "the simulated leader must not call another region");
 }
 
+bool LoneLeader::is_taking_instances() const {
+  return std::ranges::any_of(log_, [](const Entry& entry) { return entry.proposal.takes_instances; });
+}
+
 void LoneLeader::append(Entry entry) {
   log_.push_back(std::move(entry));
   commit_soon();

@@ -57,6 +57,7 @@ class LoneLeader final : private core::server::Leader {
   std::vector<std::string> server_addresses() const override { return {}; }
   void propose(core::Now now, core::state::Command command, core::server::Proposal proposal,
                core::server::Effects& effects) override;
+  bool is_taking_instances() const override;
   void ask_region(std::string region, core::wire::rpc::ApiForward request, RegionAnswer then,
                   core::server::Effects& effects) override;
   core::world::ComputeToken next_computation() override { return core::world::ComputeToken{++last_token_}; }

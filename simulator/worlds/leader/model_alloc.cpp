@@ -17,6 +17,10 @@ bool has_fetched(const model::Allocation& alloc) {
   return !alloc.task_states.empty() && alloc.task_states.begin()->second.prefetched;
 }
 
+bool passes_checks(const model::Allocation& report) {
+  return std::ranges::all_of(report.unhealthy_checks, &model::UnhealthyCheck::ignored);
+}
+
 model::TaskEvent event_of(const char* type, core::Now now) {
   model::TaskEvent event;
   event.type = type;
@@ -90,12 +94,15 @@ void ModelAlloc::run_checks(core::Now now) {
   if (group().services.empty() || has_ended()) return;
   const core::Duration age = now.instant - started_at_;
   if (age < life_.healthy_after || (life_.check_failure && age < life_.check_failure->to)) check_at_ = now.instant + 1s;
-  if (life_.is_healthy(age) == report_.unhealthy_checks.empty()) return;
+  auto& unhealthy = report_.unhealthy_checks;
+  if (group().services.size() > 1 && alloc_->index() > 0 && unhealthy.empty())
+    unhealthy.push_back({group().services[1].name, group().services[1].checks.front().name, true, true});
+  if (life_.is_healthy(age) == passes_checks(report_)) return;
   const model::Service& service = group().services.front();
   if (life_.is_healthy(age))
-    report_.unhealthy_checks.clear();
+    unhealthy.pop_back();
   else
-    report_.unhealthy_checks.push_back({service.name, service.checks.front().name, age == core::Duration{}});
+    unhealthy.push_back({service.name, service.checks.front().name, age == core::Duration{}});
   if (verdict_at_ != core::Instant::never()) plan_verdict(now);
 }
 
@@ -114,7 +121,7 @@ void ModelAlloc::plan_verdict(core::Now now) {
   const core::Duration maximum = is_deployed ? group().update->healthy_deadline : migrate.healthy_deadline;
   const bool uses_checks = (is_deployed ? group().update->health_check : migrate.health_check) == "checks";
   const core::Instant healthy_at = (uses_checks ? now.instant : watched_since_) + minimum;
-  will_be_healthy_ = (!uses_checks || report_.unhealthy_checks.empty()) && healthy_at < watched_since_ + maximum &&
+  will_be_healthy_ = (!uses_checks || passes_checks(report_)) && healthy_at < watched_since_ + maximum &&
                      behaviour_.ends_after.value_or(maximum) > minimum;
   verdict_at_ = will_be_healthy_ ? healthy_at : watched_since_ + maximum;
 }

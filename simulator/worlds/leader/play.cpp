@@ -114,6 +114,7 @@ class Play final : private promises::Hosts {
                 [this](const auto& command, const auto& result) { applied(command, result); }) {
     if (choices.stream("handovers").below(4) == 3) mix_.with.emplace_back("handovers");
     if (choices.stream("rebalance").below(6) == 5) mix_.with.emplace_back("rebalance");
+    if (choices.stream("shapes").below(4) == 3) mix_.with.emplace_back("shapes");
     mix_.jobs = setup_.jobs;
     draw_plugins(choices.stream("focus", "plugins"), mix_);
     draw_health(choices.stream("focus", "health"), mix_);

@@ -76,10 +76,11 @@ TEST_F(ClientServing, FailureAndFirstRecoveryAreReportedAtOnce) {
   group().services[0].checks[0].on_update = "ignore";
   start();
   answer(503, 1300ms);
-  EXPECT_EQ(rig.told(id).unhealthy_checks, (std::vector<model::UnhealthyCheck>{{"web", "alive", false}}));
+  EXPECT_EQ(rig.told(id).unhealthy_checks, (std::vector<model::UnhealthyCheck>{{"web", "alive", false, true}}));
   EXPECT_FALSE(is_listed());
-  answer(200, 1300ms);
   EXPECT_EQ(status(), serving);
+  answer(200, 1300ms);
+  EXPECT_TRUE(is_listed());
 }
 
 TEST_F(ClientServing, FlappingCheckStaysFailingUntilItIsStable) {
@@ -89,7 +90,9 @@ TEST_F(ClientServing, FlappingCheckStaysFailingUntilItIsStable) {
     answer(503, 2s);
     answer(200, 30s);
   }
-  EXPECT_EQ(reports(), 9U);
+  EXPECT_EQ(reports(), 13U);  // none after the fifth failure's recovery
+  EXPECT_TRUE(rig.told(id).services.at(0).last_resort);
+  EXPECT_FALSE(model::fails_steadily(rig.told(id)));
   EXPECT_EQ(status(), checks_failing);
   rig.run(22s);
   EXPECT_EQ(status(), serving);
@@ -97,6 +100,46 @@ TEST_F(ClientServing, FlappingCheckStaysFailingUntilItIsStable) {
   answer(503, 2s);
   answer(200, 2s);
   EXPECT_EQ(status(), serving);
+}
+
+TEST_F(ClientServing, FlappingCheckThatKeepsFailingIsUnlisted) {
+  start();
+  for (int flap = 0; flap < 2; ++flap) {
+    answer(503, 2s);
+    answer(200, 2s);
+  }
+  answer(503, 3s);
+  EXPECT_TRUE(is_listed());
+  rig.run(5s);
+  EXPECT_FALSE(is_listed());
+}
+
+TEST_F(ClientServing, ThresholdsCountResultsInARow) {
+  group().services[0].checks[0].failures_before_critical = 4;
+  group().services[0].checks[0].success_before_passing = 3;
+  start();
+  for (int flap = 0; flap < 3; ++flap) {
+    answer(503, 2500ms);
+    EXPECT_EQ(status(), serving);
+    answer(200, 1500ms);
+  }
+  answer(503, 5s);
+  answer(200, 1900ms);
+  EXPECT_EQ(status(), checks_failing);
+  rig.run(2s);
+  EXPECT_EQ(status(), serving);
+}
+
+TEST_F(ClientServing, EachServiceIsListedByItsOwnChecks) {
+  group().services.resize(3, model::Service(group().services[0]));
+  group().services[1].name = "other";
+  group().services[1].checks.clear();
+  group().services[2].port_label = "8081";
+  group().services[2].checks.clear();
+  start();
+  answer(503, 2s);
+  ASSERT_EQ(rig.told(id).services.size(), 2U);
+  EXPECT_EQ(rig.told(id).services[1].port, 8081);
 }
 
 TEST_F(ClientServing, HealthyVerdictEndsTheHold) {

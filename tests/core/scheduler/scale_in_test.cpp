@@ -16,62 +16,73 @@ struct LowerCount : testing::Test, WebJob {
     for (const Alloc& stored : world.live("web")) {
       model::Allocation alloc = *stored;
       alloc.task_states["server"].state = model::TaskRunState::running;
+      alloc.unhealthy_checks.clear();
       if (failing.contains(alloc.index())) alloc.unhealthy_checks.push_back({"web", "http", false});
       world.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
     }
   }
 
-  /// Scales from three instances to the only one that serves, and returns its ID.
+  /// Scales from three instances to one while only the last serves, and returns its ID.
   std::string keep_only_the_last() {
     deploy(service(3, "a"));
     report_checks({0, 1});
     std::string id = of_release("a").at(2)->id;
-    deploy(service(1, "a"));
+    world.run(service(1, "a"));
     return id;
   }
 };
 
-TEST_F(LowerCount, StopsWhatDoesNotServeAndThenTheHighestIndexes) {
+model::Job on_distinct_hosts(model::Job job) {
+  job.constraints.push_back({"", "", "distinct_hosts"});
+  return job;
+}
+
+TEST_F(LowerCount, KeepsAHigherIndexOnlyUntilTheLowerOneServes) {
   deploy(service(4, "a"));
   report_checks({1});
-  deploy(service(2, "a"));
-  EXPECT_EQ(live(), "0:a 2:a");
+  world.run(service(2, "a"));
+  EXPECT_EQ(live(), "0:a 1:a 2:a");
+  report_checks({});
+  evaluate();
+  EXPECT_EQ(live(), "0:a 1:a");
   EXPECT_EQ(world.allocs("web").size(), 4U);
 }
 
-TEST_F(LowerCount, KeepsTheAllocationWhenTheCountRisesAgain) {
+TEST_F(LowerCount, KeepsTheStandInWhenTheCountRisesAgain) {
   const std::string id = keep_only_the_last();
-  deploy(service(2, "a"));
-  EXPECT_EQ(live(), "0:a 2:a");
   deploy(service(4, "a"));
   EXPECT_EQ(live(), "0:a 1:a 2:a 3:a");
   EXPECT_EQ(of_release("a").at(2)->id, id);
 }
 
-TEST_F(LowerCount, ReschedulesAKeptInstanceByItsPolicy) {
+TEST_F(LowerCount, DoesNotRescheduleAStandIn) {
   crash(keep_only_the_last());
-  EXPECT_EQ(live(), "");
   pass_time(31s);
-  EXPECT_EQ(live(), "2:a");
+  EXPECT_EQ(live(), "0:a");
 }
 
-TEST_F(LowerCount, LetsTheNextUpdateCorrectTheIndex) {
-  const std::string id = keep_only_the_last();
-  deploy(service(1, "b"));
-  EXPECT_EQ(live(), "0:b");
-  EXPECT_EQ(of_release("b").at(0)->previous_allocation, id);
-}
-
-TEST_F(LowerCount, LetsACanaryCorrectTheIndex) {
-  keep_only_the_last();
-  world.run(service(1, "b", 1, 1));
-  EXPECT_EQ(live(), "0:b 2:a");
+TEST_F(LowerCount, ReplacesAFailedInstanceThatAStandInWouldWaitFor) {
+  deploy(service(2, "a"));
+  crash(of_release("a").at(0)->id);
+  world.run(service(1, "a"));
+  EXPECT_EQ(live(), "0:a 1:a");
   report_all_healthy();
-  report_checks({});
-  promote();
   evaluate();
-  EXPECT_EQ(live(), "0:b");
+  EXPECT_EQ(live(), "0:a");
   EXPECT_EQ(deployment().status, model::DeploymentStatus::successful);
+}
+
+TEST_F(LowerCount, StopsAStandInThatHasTheOnlyRoom) {
+  deploy(on_distinct_hosts(service(4, "a")));
+  set_node(of_release("a").at(0)->node_id, model::NodeStatus::down);
+  world.run(on_distinct_hosts(service(3, "a")));
+  EXPECT_EQ(live(), "0:a 1:a 2:a");
+}
+
+TEST_F(LowerCount, StopsOnlyWhatTheCanaryNeeds) {
+  deploy(on_distinct_hosts(service(4, "a")));
+  world.run(on_distinct_hosts(service(2, "b", 1, 1)));
+  EXPECT_EQ(live(), "0:a 0:b 1:a 2:a");
 }
 
 TEST_F(LowerCount, WaitsForThePromotion) {
@@ -112,14 +123,10 @@ TEST(PlacementInAnUpdate, SpreadsTheNewVersionRegardlessOfTheOld) {
 TEST(PlacementInAnUpdate, KeepsDistinctHostsWhileTheOldVersionRuns) {
   WebJob web;
   web.world.add_nodes(2);
-  const auto apart = [](model::Job job) {
-    job.constraints.push_back({"", "", "distinct_hosts"});
-    return job;
-  };
-  web.deploy(apart(WebJob::service(2, "a")));
-  web.world.run(apart(WebJob::service(2, "b", 1, 1)));
+  web.deploy(on_distinct_hosts(WebJob::service(2, "a")));
+  web.world.run(on_distinct_hosts(WebJob::service(2, "b", 1, 1)));
   EXPECT_EQ(web.live(), "0:a 1:a");
-  web.deploy(apart(WebJob::service(2, "c")));
+  web.deploy(on_distinct_hosts(WebJob::service(2, "c")));
   EXPECT_EQ(web.live(), "0:c 1:c");
 }
 

@@ -11,6 +11,7 @@
 
 #include "core/artifact/source.hpp"
 #include "core/artifact/url.hpp"
+#include "core/base/backoff.hpp"
 #include "core/client/task/prefetch.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/describe/hash.hpp"
@@ -19,8 +20,7 @@ namespace core::client {
 namespace {
 
 constexpr std::size_t artifacts_at_once = 3;
-constexpr Duration first_download_pause = 500ms;
-constexpr Duration longest_download_pause = 10s;
+constexpr base::Backoff download_backoff{500ms, 10s};
 
 // Anyone who can read the allocation sees this message, so passwords and tokens are redacted.
 std::string failure_text(const model::Artifact& failed, std::string_view why) {
@@ -141,7 +141,7 @@ class Artifacts final : public Step {
     world::FetchArtifact fetch;  // the request for the next attempt
     Instant ends;                // deadline for all attempts together
     std::uint32_t attempts = 0;
-    Duration pause = first_download_pause;
+    Duration pause = download_backoff.first;
     Instant retry_at = Instant::never();  // time of the next attempt; never() while a call is pending
   };
 
@@ -213,7 +213,7 @@ class Artifacts final : public Step {
     if (is_worth_a_retry(fetched) && download.attempts <= download.fetch.limits.retries && retry_at < download.ends) {
       download.fetch.resumes = fetched.token;
       download.retry_at = retry_at;
-      download.pause = std::min(download.pause * 2, longest_download_pause);
+      download.pause = download_backoff.next(download.pause);
       return;
     }
     turn.out.emplace_back(world::EndWork{fetched.token});

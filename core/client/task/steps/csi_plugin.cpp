@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <limits>
+#include "core/base/backoff.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/client/volumes/volumes.hpp"
 #include "core/describe/hash.hpp"
@@ -159,7 +160,7 @@ class CsiPluginStep final : public Step {
         if (plugin_questions[next].is_for(plugin_.info)) return ask(turn, next);
     if (error.empty()) healthy_by_ = Instant::never();
     if (healthy_by_ <= turn.now.instant) return give_up(turn, error);
-    wait_ = std::min(wait_ * 2, longest_probe_wait);
+    wait_ = base::Backoff{first_probe_wait, longest_probe_wait}.next(wait_);
     probe_at_ = std::min(healthy_by_, turn.now.instant + (error.empty() ? probe_interval : wait_));
     if (plugin_.info.healthy == error.empty()) return;
 

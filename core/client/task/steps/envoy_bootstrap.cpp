@@ -7,6 +7,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "core/base/backoff.hpp"
 #include "core/client/task/connect_env.hpp"
 #include "core/client/task/steps/consul_token.hpp"
 #include "core/client/task/steps/envoy_command.hpp"
@@ -20,8 +21,7 @@ namespace {
 
 constexpr Duration bootstrap_timeout = 60s;
 // short, because the first attempt usually fails only while the service is being registered
-constexpr Duration first_bootstrap_retry = 100ms;
-constexpr Duration longest_bootstrap_retry = 5s;
+constexpr base::Backoff bootstrap_backoff{100ms, 5s};
 constexpr std::size_t longest_bootstrap_error = 500;
 
 class EnvoyBootstrap final : public Step {
@@ -32,7 +32,7 @@ class EnvoyBootstrap final : public Step {
     if (service != nullptr) turn.prepared.env.provide(turn.place, envoy_variables(turn.place, *service));
     if (turn.task_runs) return;
     give_up_at_ = turn.now.instant + bootstrap_timeout;
-    gap_ = first_bootstrap_retry;
+    gap_ = bootstrap_backoff.first;
     wake(turn);
   }
 
@@ -124,7 +124,7 @@ class EnvoyBootstrap final : public Step {
   void try_again(StepTurn& turn, const std::string& why) {
     if (give_up_at_ <= turn.now.instant) return fail(turn, why, true);
     retry_at_ = turn.now.instant + gap_;
-    gap_ = std::min(2 * gap_, longest_bootstrap_retry);
+    gap_ = bootstrap_backoff.next(gap_);
   }
 
   static void fail(StepTurn& turn, const std::string& why, bool recoverable) {

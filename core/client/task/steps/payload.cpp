@@ -1,6 +1,5 @@
 #include "core/client/task/steps/payload.hpp"
 
-#include <optional>
 #include <utility>
 
 #include <fmt/format.h>

@@ -2,10 +2,10 @@
 
 #include <utility>
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "core/crypto/seal.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace core::client {
 namespace {
@@ -36,8 +36,7 @@ void SealedFile::wake(StepTurn& turn) {
           return;
         }
         const std::string text = crypto::open(key(next), read.bytes, "").value_or("");
-        boost::system::error_code error;
-        const boost::json::value contents = boost::json::parse(text, error);
+        const boost::json::value contents = describe::parse_or_null(text);
         if (contents.is_object()) digest_ = crypto::sha256(text);
         std::exchange(loaded_, nullptr)(next, contents.is_object() ? contents.get_object() : boost::json::object{});
       });

@@ -11,7 +11,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <boost/json/object.hpp>
-#include <boost/json/parse.hpp>
 
 #include "core/base/base64.hpp"
 #include "core/client/options.hpp"
@@ -20,6 +19,7 @@
 #include "core/client/task/steps/sealed_file.hpp"
 #include "core/client/task/steps/template_inputs.hpp"
 #include "core/client/task/task_event.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/template/print.hpp"
 
 namespace core::client {
@@ -96,8 +96,7 @@ std::expected<SecretItems, std::string> secret_items_in(const templates::Value& 
 // secret in its error output.
 std::string errors_without_output(const world::ProgramRan& ran, std::size_t max_bytes) {
   SecretFilter printed;
-  boost::system::error_code error;
-  const boost::json::value output = boost::json::parse(ran.output, error);
+  const boost::json::value output = describe::parse_or_null(ran.output);
   if (!output.is_object())
     printed.add(ran.output);
   else if (const boost::json::value* const result = output.get_object().if_contains("result"))

@@ -1,7 +1,6 @@
 #include "core/client/task/steps/template_consul.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include <fmt/format.h>
 #include <re2/re2.h>

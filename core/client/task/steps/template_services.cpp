@@ -1,15 +1,12 @@
 #include "core/client/task/steps/template_services.hpp"
 
 #include <algorithm>
-#include <map>
-#include <set>
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
-#include <fmt/format.h>
-
 #include "core/base/url.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/template/records.hpp"
 
 namespace core::client {
@@ -17,23 +14,9 @@ namespace {
 
 namespace json = boost::json;
 
-std::string text_at(const json::value& value, std::string_view name) {
-  const json::object* const object = value.if_object();
-  const json::value* const found = object == nullptr ? nullptr : object->if_contains(name);
-  const json::string* const text = found == nullptr ? nullptr : found->if_string();
-  return text == nullptr ? "" : std::string(*text);
-}
-
-const json::array& list_at(const json::value& value, std::string_view name) {
-  static const json::array none;
-  const json::object* const object = value.if_object();
-  const json::value* const found = object == nullptr ? nullptr : object->if_contains(name);
-  return found != nullptr && found->is_array() ? found->get_array() : none;
-}
-
 std::vector<std::string> tags_at(const json::value& value) {
   std::vector<std::string> out;
-  for (const json::value& tag : list_at(value, "Tags"))
+  for (const json::value& tag : describe::LooseJson(value, "Tags").items())
     if (const json::string* const text = tag.if_string()) out.emplace_back(*text);
   std::ranges::sort(out);
   return out;
@@ -42,17 +25,15 @@ std::vector<std::string> tags_at(const json::value& value) {
 templates::Value instances(const json::array& list, const std::string& tag) {
   std::vector<templates::ServiceInstance> out;
   for (const json::value& one : list) {
-    templates::ServiceInstance instance{.id = text_at(one, "ID"),
-                                        .name = text_at(one, "ServiceName"),
-                                        .node = text_at(one, "NodeID"),
-                                        .address = text_at(one, "Address"),
-                                        .datacenter = text_at(one, "Datacenter"),
+    templates::ServiceInstance instance{.id = describe::LooseJson(one, "ID").text(),
+                                        .name = describe::LooseJson(one, "ServiceName").text(),
+                                        .node = describe::LooseJson(one, "NodeID").text(),
+                                        .address = describe::LooseJson(one, "Address").text(),
+                                        .datacenter = describe::LooseJson(one, "Datacenter").text(),
                                         .tags = tags_at(one),
-                                        .job_id = text_at(one, "JobID"),
-                                        .alloc_id = text_at(one, "AllocID")};
-    if (const json::value* const port = one.is_object() ? one.get_object().if_contains("Port") : nullptr;
-        port != nullptr && port->is_int64())
-      instance.port = port->get_int64();
+                                        .job_id = describe::LooseJson(one, "JobID").text(),
+                                        .alloc_id = describe::LooseJson(one, "AllocID").text()};
+    instance.port = describe::LooseJson(one, "Port").number();
     if (tag.empty() || std::ranges::find(instance.tags, tag) != instance.tags.end()) out.push_back(std::move(instance));
   }
   return templates::service_instances(std::move(out));
@@ -61,8 +42,8 @@ templates::Value instances(const json::array& list, const std::string& tag) {
 templates::Value names(const json::array& list) {
   std::vector<templates::ServiceName> out;
   for (const json::value& of_namespace : list)
-    for (const json::value& one : list_at(of_namespace, "Services"))
-      out.push_back({text_at(one, "ServiceName"), tags_at(one)});
+    for (const json::value& one : describe::LooseJson(of_namespace, "Services").items())
+      out.push_back({describe::LooseJson(one, "ServiceName").text(), tags_at(one)});
   return templates::service_names(std::move(out));
 }
 

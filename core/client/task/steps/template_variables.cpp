@@ -8,6 +8,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
+#include "core/describe/loose_json.hpp"
 #include "core/template/records.hpp"
 
 namespace core::client {
@@ -26,23 +27,16 @@ std::string in_url(std::string_view text, bool keeps_slashes) {
   return out;
 }
 
-const json::value& field_of(const json::value& value, std::string_view name) {
-  static const json::value none;
-  const json::object* const object = value.if_object();
-  const json::value* const found = object == nullptr ? nullptr : object->if_contains(name);
-  return found == nullptr ? none : *found;
-}
-
 std::string text_of(const json::value& value) { return value.is_string() ? std::string(value.get_string()) : ""; }
 std::int64_t number_of(const json::value& value) { return value.is_int64() ? value.get_int64() : 0; }
 
 templates::VariableMetadata metadata_of(const json::value& variable) {
-  return {.name_space = text_of(field_of(variable, "Namespace")),
-          .path = text_of(field_of(variable, "Path")),
-          .create_index = static_cast<std::uint64_t>(number_of(field_of(variable, "CreateIndex"))),
-          .modify_index = static_cast<std::uint64_t>(number_of(field_of(variable, "ModifyIndex"))),
-          .create_time = {number_of(field_of(variable, "CreateTime"))},
-          .modify_time = {number_of(field_of(variable, "ModifyTime"))}};
+  return {.name_space = text_of(describe::LooseJson(variable, "Namespace").value()),
+          .path = text_of(describe::LooseJson(variable, "Path").value()),
+          .create_index = static_cast<std::uint64_t>(number_of(describe::LooseJson(variable, "CreateIndex").value())),
+          .modify_index = static_cast<std::uint64_t>(number_of(describe::LooseJson(variable, "ModifyIndex").value())),
+          .create_time = {number_of(describe::LooseJson(variable, "CreateTime").value())},
+          .modify_time = {number_of(describe::LooseJson(variable, "ModifyTime").value())}};
 }
 
 templates::Value variables_in(const json::value& answer) {
@@ -56,7 +50,7 @@ templates::Value variables_in(const json::value& answer) {
 templates::Value variable_in(const json::value& answer) {
   if (!answer.is_object()) return {};
   std::map<std::string, std::string> items;
-  if (const json::object* const all = field_of(answer, "Items").if_object())
+  if (const json::object* const all = describe::LooseJson(answer, "Items").value().if_object())
     for (const auto& [name, value] : *all) items.emplace(name, text_of(value));
   return templates::variable_items(metadata_of(answer), items);
 }
@@ -74,9 +68,10 @@ class VariablesSource final : public TemplateSource {
     std::string question = is_one ? "/v1/var/" + in_url(wanted.subject, true) + "?namespace=" + place
                                   : "/v1/vars?prefix=" + in_url(wanted.subject, false) + "&namespace=" + place;
     if (!wanted.region.empty()) question += "&region=" + in_url(wanted.region, false);
-    return Query{
-        std::move(question), is_one ? variable_in : variables_in, is_one && !wanted.may_be_absent, nullptr,
-        [](const json::value& answer, SecretFilter& secrets) { secrets.add_strings(field_of(answer, "Items")); }};
+    return Query{std::move(question), is_one ? variable_in : variables_in, is_one && !wanted.may_be_absent, nullptr,
+                 [](const json::value& answer, SecretFilter& secrets) {
+                   secrets.add_strings(describe::LooseJson(answer, "Items").value());
+                 }};
   }
   Answer answer(StepTurn& turn, const std::string& id) override { return turn.catalogue.ask_as(id, turn.key()); }
   base::Failures failures(const StepTurn& turn, const std::string& id) const override {

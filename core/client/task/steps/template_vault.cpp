@@ -9,6 +9,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "core/base/text.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/template/vault_records.hpp"
 #include "core/vault/secrets.hpp"
@@ -19,17 +20,11 @@ namespace {
 namespace json = boost::json;
 using vault::Question;
 
-std::string trimmed(std::string text, std::string_view what) {
-  text.erase(0, std::min(text.size(), text.find_first_not_of(what)));
-  text.resize(text.find_last_not_of(what) + 1);
-  return text;
-}
-
 // Converts a template function call to a Vault query. Errors match consul-template's wording.
 std::expected<Question, std::string> question_of(const templates::Dependency& wanted) {
   Question out;
   const std::string written = wanted.arguments.empty() ? "" : wanted.arguments.front();
-  out.path = trimmed(trimmed(written, " \t\r\n"), "/");
+  out.path = base::trimmed(base::trimmed(written), "/");
   if (out.path.empty())
     return std::unexpected(
         fmt::format("vault.{}: invalid format: \"{}\"", wanted.function == "secrets" ? "list" : "read", out.path));
@@ -43,13 +38,13 @@ std::expected<Question, std::string> question_of(const templates::Dependency& wa
     if (pair.empty()) continue;
     const auto equals = pair.find('=');
     if (equals == std::string::npos) return std::unexpected(fmt::format("not k=v pair: argument {}", i + 1));
-    out.data[trimmed(pair.substr(0, equals), " \t\r\n")] = trimmed(pair.substr(equals + 1), " \t\r\n");
+    out.data[std::string(base::trimmed(pair.substr(0, equals)))] = base::trimmed(pair.substr(equals + 1));
   }
   if (writes) {
     out.kind = Question::Kind::write;
   } else if (const auto mark = out.path.find('?'); mark != std::string::npos) {
     out.query = out.path.substr(mark + 1);
-    out.path = trimmed(out.path.substr(0, mark), "/");
+    out.path = base::trimmed(out.path.substr(0, mark), "/");
   }
   out.path = vault::cleaned_path(out.path);
   return out;

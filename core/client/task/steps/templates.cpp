@@ -11,7 +11,6 @@
 
 #include "core/client/task/steps/change_script.hpp"
 #include "core/client/task/steps/missing_inputs.hpp"
-#include "core/client/task/steps/template_files.hpp"
 #include "core/client/task/steps/template_inputs.hpp"
 #include "core/client/task/steps/template_memory.hpp"
 #include "core/client/task/steps/template_rendering.hpp"

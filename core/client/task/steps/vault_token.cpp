@@ -1,6 +1,5 @@
 #include "core/client/task/steps/vault_token.hpp"
 
-#include <set>
 #include <string>
 
 #include <fmt/format.h>

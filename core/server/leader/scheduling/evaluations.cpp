@@ -1,6 +1,5 @@
 #include "core/server/leader/scheduling/evaluations.hpp"
 
-#include <algorithm>
 #include <optional>
 #include <set>
 #include <utility>
@@ -9,18 +8,15 @@
 #include "core/scheduler/batch_work.hpp"
 #include "core/scheduler/late_update.hpp"
 #include "core/scheduler/reschedule.hpp"
+#include "core/scheduler/rollout.hpp"
 #include "core/state/shortlists.hpp"
 
 namespace core::server {
 namespace {
 
-bool is_on_all_nodes(const model::Job& job) { return job.type == "system" || job.type == "sysbatch"; }
-
-bool has_verdict(const model::Allocation& alloc) { return alloc.deployment_status && alloc.deployment_status->healthy; }
-
 /// Whether a client reports that it killed batch work which the state still wants, as happens after a restore.
 bool is_killed_work(const model::Allocation& stored, const model::Allocation& update) {
-  if (stored.terminal() || update.client_status != model::ClientStatus::complete || stored.job->type != "batch")
+  if (stored.terminal() || update.client_status != model::ClientStatus::complete || !stored.job->is_batch())
     return false;
   const model::TaskGroup* const group = stored.job->find_group(stored.task_group);
   return group != nullptr && scheduler::was_killed(update, *group);
@@ -29,8 +25,9 @@ bool is_killed_work(const model::Allocation& stored, const model::Allocation& up
 /// Whether the report may end the wait of a node that has missed the deployment of a system job.
 bool may_free_late_update(const state::State& state, const model::Allocation& stored, const model::Allocation& update,
                           const model::Job& job) {
-  if (job.type != "system" || job.version == 0 || !scheduler::holds_up_late_updates(state, stored)) return false;
-  if (update.client_status == stored.client_status && update.unhealthy_checks == stored.unhealthy_checks) return false;
+  if (!job.is_system() || job.version == 0 || (scheduler::is_well(stored) && stored.unhealthy_checks.empty()))
+    return false;
+  if (update.client_status == model::ClientStatus::pending) return false;
   const auto deployment = state.latest_deployment(job.namespace_, job.id);
   if (deployment ? deployment->status != model::DeploymentStatus::successful : !job.stable) return false;
   bool waits = false;
@@ -51,7 +48,7 @@ std::optional<model::EvalTrigger> trigger_of(const state::State& state, const mo
     return failed ? model::EvalTrigger::alloc_failure : model::EvalTrigger::job_deregister;
   }
   // System and sysbatch jobs are not rescheduled: the same node would fail again at once.
-  if (failed && !is_on_all_nodes(*job)) return model::EvalTrigger::alloc_failure;
+  if (failed && !job->is_per_node()) return model::EvalTrigger::alloc_failure;
   // Its client has stopped it, for example in a state that a restore has undone.
   if (update.client_status == model::ClientStatus::complete && !is_failure &&
       scheduler::is_to_keep_running(*job, stored.task_group))
@@ -59,7 +56,8 @@ std::optional<model::EvalTrigger> trigger_of(const state::State& state, const mo
   if (stored.client_status == model::ClientStatus::unknown && update.client_status != model::ClientStatus::unknown)
     return model::EvalTrigger::reconnect;
   if (is_killed_work(stored, update)) return model::EvalTrigger::alloc_failure;
-  if (!has_verdict(stored) && (has_verdict(update) || failed) && scheduler::is_late_update(state, stored))
+  if (!stored.health().has_value() && (update.health().has_value() || failed) &&
+      scheduler::is_late_update(state, stored))
     return model::EvalTrigger::rolling_update;
   if (may_free_late_update(state, stored, update, *job)) return model::EvalTrigger::rolling_update;
   return std::nullopt;
@@ -77,8 +75,8 @@ bool has_due_evaluation(const state::State& state, const model::Job& job) {
 }
 
 bool follows_nodes(const model::Job& job) {
-  if (!is_on_all_nodes(job) || job.stop || job.is_periodic() || job.is_parameterized()) return false;
-  return job.type == "system" || job.status != model::JobStatus::dead;
+  if (!job.is_per_node() || job.stop || job.is_periodic() || job.is_parameterized()) return false;
+  return job.is_system() || job.status != model::JobStatus::dead;
 }
 
 model::Evaluation evaluation_of(const model::Job& job, model::EvalTrigger trigger, Now now, Rng& rng) {
@@ -154,7 +152,7 @@ std::vector<model::Evaluation> evaluations_of_rebalance(const state::State& stat
       if (move.status == MoveStatus::moving) jobs.insert(state::job_key(move.namespace_, move.job_id));
   std::vector<model::Evaluation> evals;
   for (const std::string& key : jobs)
-    if (const auto job = state.row<state::Jobs>(key); job != nullptr && job->type == "service")
+    if (const auto job = state.row<state::Jobs>(key); job != nullptr && job->is_service())
       evals.push_back(evaluation_of(*job, model::EvalTrigger::alloc_stop, now, rng));
   return evals;
 }

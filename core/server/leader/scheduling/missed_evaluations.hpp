@@ -4,6 +4,9 @@
 // - for system and sysbatch jobs registered while the node command was in flight,
 // - for blocked system and sysbatch jobs, when a node they may be waiting for stops accepting allocations,
 // - for jobs with allocations on a garbage-collected node, or placed while their node was going down or being purged.
+//
+// It also evaluates a group with stand-ins (scheduler/scale_in.hpp) when one of its instances starts or ceases to
+// serve.
 #pragma once
 
 #include <string>

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/scheduler/applier.hpp"
+#include "core/scheduler/plan_checks.hpp"
 #include "core/scheduler/scheduler.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/server/requests/dry_run.hpp"
@@ -92,6 +93,7 @@ void Scheduling::begin(Now now, Effects& effects) {
 
 void Scheduling::wake(Now now, Effects& effects) {
   failed(now, broker_.wake(now), effects);
+  apply_next_plan(now, effects);
   if (unblock_failed_at_ <= now.instant) {
     unblock_failed_at_ = now.instant + unblock_failed_interval;
     run_again(now, blocked_.unblock_failed());
@@ -99,7 +101,9 @@ void Scheduling::wake(Now now, Effects& effects) {
   schedule(now, effects);
 }
 
-Instant Scheduling::deadline() const { return std::min(broker_.deadline(last_now_), unblock_failed_at_); }
+Instant Scheduling::deadline() const {
+  return can_apply_plan() ? last_now_.instant : std::min(broker_.deadline(last_now_), unblock_failed_at_);
+}
 
 void Scheduling::add_metrics(std::vector<base::Metric>& out) const {
   out.push_back(base::Metric::gauge_of("nomad.plan.queue_depth", static_cast<double>(plan_queue_.size())));
@@ -155,7 +159,7 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
             // Its node may take nothing. But another version of the job may now fill the instance, and the allocation
             // no longer counts for distinct_property.
             const auto node = leader_.state().node(stored->node_id);
-            if (stored->desired_transition.migrate == true || node == nullptr || !node->ready())
+            if (stored->is_migrating() || node == nullptr || !node->ready())
               look_again_at_job(now, stored->namespace_, stored->job_id);
           }
         }
@@ -185,7 +189,10 @@ void Scheduling::take(Now now, const state::Ref<model::Evaluation>& eval, Effect
 // System jobs go first on a node that becomes available, because other jobs could fill it and they can use no other.
 void Scheduling::enqueue(Now now, const model::Evaluation& eval) {
   broker_.enqueue(now, eval);
-  if ((eval.type != "system" && eval.type != "sysbatch") || !leader_.config().schedulers.take(eval.type)) return;
+  if ((model::job_type(eval.type) != model::JobType::system &&
+       model::job_type(eval.type) != model::JobType::sysbatch) ||
+      !leader_.config().schedulers.take(eval.type))
+    return;
   const auto node = leader_.state().node(eval.node_id);
   if (node != nullptr && node->ready()) broker_.give_precedence(now, eval.id);
 }
@@ -313,9 +320,17 @@ void Scheduling::give_up(Now now, const std::string& node_id, Effects& effects) 
                   {}, effects);
 }
 
+// A mark that is proposed but not applied comes before the plan in the log, so the roster must see it.
+bool Scheduling::can_apply_plan() const {
+  if (applying_plan_ || plan_queue_.empty()) return false;
+  const auto next = runs_.find(std::get<2>(*plan_queue_.begin()));
+  return next == runs_.end() || !scheduler::takes_instances(leader_.state(), next->second.plan) ||
+         !leader_.is_taking_instances();
+}
+
 // One plan at a time is checked against the state with all earlier ones applied.
 void Scheduling::apply_next_plan(Now now, Effects& effects) {
-  while (!applying_plan_ && !plan_queue_.empty()) {
+  while (can_apply_plan()) {
     const std::uint64_t run = std::get<2>(*plan_queue_.begin());
     plan_queue_.erase(plan_queue_.begin());
     const auto found = runs_.find(run);
@@ -332,6 +347,13 @@ void Scheduling::apply_next_plan(Now now, Effects& effects) {
            {"namespace", plan.job ? plan.job->namespace_ : ""}});
       if (rejections_.add(now.instant, one.node_id)) give_up(now, one.node_id, effects);
     }
+    const bool refused = result.refresh_index != 0 && (plan.all_at_once || result.rejected_nodes.empty());
+    if (const std::string broken = scheduler::broken_invariant(leader_.state(), result); !broken.empty()) {
+      log(effects, world::LogLevel::error, "nomad", "internal error: plan refused",
+          {{"eval_id", plan.eval_id}, {"error", broken}});
+      finish(now, run, with_retry(now, found->second.delivery.eval, "internal error: " + broken), effects);
+      continue;
+    }
     // One log entry holds so many; the scheduler looks again for the rest.
     if (result.placements.size() > max_placements_an_entry && !plan.all_at_once) {
       result.placements.resize(max_placements_an_entry);
@@ -339,7 +361,6 @@ void Scheduling::apply_next_plan(Now now, Effects& effects) {
     }
     const bool deploys =
         plan.deployment != nullptr || !plan.deployment_changes.empty() || !plan.deployment_sizes.empty();
-    const bool refused = plan.all_at_once && !result.rejected_nodes.empty();
     if (result.stops.empty() && result.placements.empty() && (!deploys || refused)) {
       plan_done(now, run, result, effects);
       continue;
@@ -410,27 +431,32 @@ void Scheduling::nack(Now now, const EvalBroker::Delivery& delivery, Effects& ef
   if (broker_.nack(now, delivery.eval.id, delivery.token)) failed(now, {delivery.eval}, effects);
 }
 
+std::vector<model::Evaluation> Scheduling::with_retry(Now now, model::Evaluation eval, std::string why) {
+  eval.queued_allocations.clear();
+  model::Evaluation next = eval;
+  next.id = leader_.rng().uuid();
+  next.status = model::EvalStatus::pending;
+  next.status_description.clear();
+  next.triggered_by = model::EvalTrigger::failed_follow_up;
+  next.previous_eval = eval.id;
+  next.wait_until = now.wall + follow_up_wait + leader_.rng().between(Duration{}, follow_up_spread);
+  next.create_time = next.modify_time = now.wall.unix_ns;
+  next.create_index = next.modify_index = 0;
+  eval.status = model::EvalStatus::failed;
+  eval.status_description = std::move(why);
+  eval.next_eval = next.id;
+  return {std::move(eval), std::move(next)};
+}
+
 void Scheduling::failed(Now now, const std::vector<model::Evaluation>& evals, Effects& effects) {
-  for (model::Evaluation eval : evals) {
-    eval.queued_allocations.clear();
+  for (const model::Evaluation& eval : evals) {
     std::erase_if(runs_, [&](const auto& run) { return run.second.delivery.eval.id == eval.id; });
     log(effects, world::LogLevel::warn, "nomad", "eval reached delivery limit, marking as failed", {{"eval", eval.id}});
-    model::Evaluation next = eval;
-    next.id = leader_.rng().uuid();
-    next.status = model::EvalStatus::pending;
-    next.status_description.clear();
-    next.triggered_by = model::EvalTrigger::failed_follow_up;
-    next.previous_eval = eval.id;
-    next.wait_until = now.wall + follow_up_wait + leader_.rng().between(Duration{}, follow_up_spread);
-    next.create_time = next.modify_time = now.wall.unix_ns;
-    next.create_index = next.modify_index = 0;
-    eval.status = model::EvalStatus::failed;
-    eval.status_description = "evaluation reached delivery limit (3)";
-    eval.next_eval = next.id;
-    const auto then = [this, eval](Now at, const Outcome& outcome, Effects&) {
+    auto result = with_retry(now, eval, "evaluation reached delivery limit (3)");
+    const auto then = [this, eval = result.front()](Now at, const Outcome& outcome, Effects&) {
       if (!outcome.is_applied()) broker_.enqueue(at, eval);
     };
-    leader_.propose(now, state::UpdateEvals{{eval, next}, now.wall}, {.then = then}, effects);
+    leader_.propose(now, state::UpdateEvals{std::move(result), now.wall}, {.then = then}, effects);
   }
 }
 

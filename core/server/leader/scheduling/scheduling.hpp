@@ -71,6 +71,9 @@ class Scheduling : public Duty {
   void failed(Now now, const std::vector<model::Evaluation>& evals, Effects& effects);
   void cancel(Now now, std::vector<model::Evaluation> evals, const std::string& why, Effects& effects);
 
+  /// Returns the evaluation as failed, and a delayed one that repeats it.
+  std::vector<model::Evaluation> with_retry(Now now, model::Evaluation eval, std::string why);
+  bool can_apply_plan() const;
   void apply_next_plan(Now now, Effects& effects);
   void give_up(Now now, const std::string& node_id, Effects& effects);
   std::vector<model::Evaluation> evaluations_of_preempted(Now now, const std::vector<model::Allocation>& placements);
