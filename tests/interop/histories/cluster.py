@@ -1,17 +1,19 @@
-"""Runs a cluster of one server and three clients in two datacenters ("zones"), using this program or HashiCorp's
-Nomad."""
+"""Runs a cluster of one server and several clients, using this program or HashiCorp's Nomad. By default there are
+three clients in two datacenters ("zones")."""
 
 from __future__ import annotations
 
 import contextlib
 import os
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 import support
 
 NODES = {"a1": "a", "a2": "a", "b1": "b"}  # maps each node name to its zone (datacenter)
+NODE_MEMORY_MB = 100_000
+FIRST_PORT, PORTS_PER_NODE = 2000, 100  # the clients share an address, so each has its own dynamic ports
 
 # By default, HashiCorp's Nomad checks for updates, looks for Consul, and collects task statistics every second.
 COMMON = """
@@ -41,10 +43,15 @@ client {
   servers                  = ["127.0.0.1:%d"]
   network_interface        = "lo"
   cpu_total_compute        = 100000
-  memory_total_mb          = 100000
+  memory_total_mb          = %d
+  min_dynamic_port         = %d
+  max_dynamic_port         = %d
   gc_max_allocs            = 100000
   gc_disk_usage_threshold  = 100
   gc_inode_usage_threshold = 100
+  host_network "ipv4" {
+    cidr = "127.0.0.1/32"
+  }
   options = {
     "fingerprint.denylist" = "env_aws,env_gce,env_azure,env_digitalocean"
     "driver.allowlist"     = "raw_exec"
@@ -85,18 +92,22 @@ def _is_ready(node: Any) -> bool:
 
 
 @contextlib.contextmanager
-def running_cluster(program: str) -> Iterator[Api]:
+def running_cluster(program: str, nodes: Mapping[str, str] = NODES) -> Iterator[Api]:
     os.environ.update(GOGC="400", GOMAXPROCS="1")  # halves the CPU time that HashiCorp's Nomad needs to start a task
     folder = tempfile.mkdtemp(prefix="nomad-histories-")
     quiet = ["-log-level=warn"]
     server = support.Agent(folder, "server", COMMON + SERVER, quiet)
-    agents = [server, *(support.Agent(folder, name, COMMON + CLIENT % (zone, server.rpc), quiet) for name, zone in NODES.items())]
+    agents = [server]
+    for number, (name, zone) in enumerate(nodes.items()):
+        port = FIRST_PORT + number * PORTS_PER_NODE
+        config = CLIENT % (zone, server.rpc, NODE_MEMORY_MB, port, port + PORTS_PER_NODE - 1)
+        agents.append(support.Agent(folder, name, COMMON + config, quiet))
     try:
         server.start(program=program).answers()
         support.wait_until(server.leader, "the server leads", 120)
         for client in agents[1:]:
             client.start(program=program)
-        support.wait_until(lambda: sum(map(_is_ready, server.read("/v1/nodes"))) == len(NODES), "all nodes are ready", 120)
+        support.wait_until(lambda: sum(map(_is_ready, server.read("/v1/nodes"))) == len(nodes), "all nodes are ready", 120)
         yield Api(server)
     except Exception:
         for agent in agents:

@@ -101,6 +101,17 @@ def _canary_index_twice(case: Case) -> Case:
                         and other.canary and mine._replace(number=other.number) == other)
 
 
+def _lower_count_waits(case: Case) -> Case:
+    held = held_deployment(case.our_points[-1])
+    if case.type != "service" or held is None:
+        return case
+    version = held.version
+    counts = {name: group["DesiredTotal"] for name, group in held.groups.items()
+              if group["DesiredCanaries"] and not group["Promoted"]}
+    return case.pairing(lambda mine, other: mine.group in counts and mine.number >= counts[mine.group] and mine.runs
+                        and mine.version < version and other == mine._replace(desired="stop", client="complete"))
+
+
 RULES = [Rule("a deployment that can place nothing", _unplaced_deadline),
          Rule("a deployment that can place nothing", _deadline_of_older, lasting=False),
          Rule("a group that has lost all its allocations and finds no room", _second_deployment),
@@ -108,4 +119,5 @@ RULES = [Rule("a deployment that can place nothing", _unplaced_deadline),
          Rule("an update in place on an ineligible node that also has a failed allocation", _plan_refused),
          Rule("a failed allocation on a node that a new constraint rules out", _failed_on_unfit_node),
          Rule("a drain moves an old allocation to where a new constraint wants it", _moved_beside_canary),
+         Rule("a lower `count` in a version with canaries", _lower_count_waits),
          Rule("the indexes of canaries that are rescheduled", _canary_index_twice, lasting=False)]
