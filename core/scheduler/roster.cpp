@@ -105,7 +105,11 @@ Roster::Standing Roster::standing_of(const model::Allocation& alloc) const {
   const auto node = state_.node(alloc.node_id);
   const model::Serving serving = model::serving_of(alloc, node.get());
   if (serving == model::Serving::node_unreachable) return Standing::unreachable;
-  if (serving != model::Serving::serving && !overlooks(serving, alloc, group_, purpose_)) return Standing::failing;
+  if (serving != model::Serving::serving && !overlooks(serving, alloc, group_, purpose_))
+    return serving != model::Serving::checks_failing || model::fails_steadily(alloc) || alloc.is_migrating() ||
+                   alloc.desired_transition.has_restart_turn()
+               ? Standing::failing
+               : Standing::flapping;
   if (purpose_ == Purpose::restart) {
     // Drains and handovers go first. The end of a turn is the caller's decision.
     const auto next = state_.alloc(alloc.next_allocation);
@@ -122,6 +126,7 @@ void Roster::count(const Instance& instance, int by) {
   if (instance.is_under_way) under_way_ += by;
   if (!instance.is_extra && instance.standing == Standing::serving) serving_ += by;
   if (!instance.is_extra && instance.standing == Standing::unproven) unproven_ += by;
+  if (!instance.is_extra && instance.standing == Standing::flapping) flapping_ += by;
 }
 
 void Roster::correct(const model::Allocation& alloc, Standing standing, bool is_under_way) {
@@ -155,8 +160,9 @@ bool Roster::grant(const model::Allocation& alloc) {
   if (standing == Standing::incoming) return true;
   const std::int64_t limit = limit_for(alloc);
   if (unhealthy_ != nullptr || under_way_ >= limit) return false;
-  std::int64_t left = serving_ - 1;
-  bool is_harmless = standing <= Standing::failing;
+  std::int64_t left = standing == Standing::flapping ? 0 : serving_ - 1;
+  bool is_harmless =
+      standing <= Standing::failing || (standing == Standing::flapping && serving_ + unproven_ + flapping_ > 1);
   if (purpose_ == Purpose::migration) {
     is_harmless |= standing > Standing::unreachable && migrates_with_overlap(job_, group_) &&
                    migrates_with_overlap(*alloc.job, *alloc.job->find_group(group_.name));
@@ -195,7 +201,7 @@ Roster::Obstacle Roster::obstacle_for(const model::Allocation& alloc) const {
       continue;
     const auto [kind, what] = one.alloc == unhealthy_ ? std::pair(unhealthy, "is unhealthy")
                               : one.standing == Standing::leaving || one.alloc->is_migrating()
-                                  ? std::pair(leaving, "is being replaced")
+                                  ? std::pair(leaving, "must be replaced first")
                               : one.is_under_way                   ? std::pair(recovering, "is not healthy yet")
                               : one.standing == Standing::unproven ? std::pair(unproven, "is not healthy yet")
                                                                    : std::pair(not_serving, "does not serve");

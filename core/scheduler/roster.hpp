@@ -28,6 +28,7 @@ class Roster {
     incoming,     // a replacement whose old allocation still holds the instance
     failed,       // it has ended, and has no replacement
     failing,      // its tasks are not up, a check does not pass, or it has a turn to restart
+    flapping,     // its checks pass now and then, so it is better than no instance
     unreachable,  // its node is silent, so it may or may not serve
     leaving,      // it has been taken, but may still run
     unproven,     // it serves, but has not been found healthy
@@ -88,6 +89,7 @@ class Roster {
   std::int64_t wanted_ = 0;     // the count; for a system job, the reachable nodes that have the group
   std::int64_t serving_ = 0;    // instances with that standing, without extras
   std::int64_t unproven_ = 0;   // the same
+  std::int64_t flapping_ = 0;   // the same
   std::int64_t under_way_ = 0;  // instances with that flag, and the caller's placements
   const model::Allocation* unhealthy_ = nullptr;  // has missed its deadline in the deployment, which halts an update
 };

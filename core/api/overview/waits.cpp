@@ -72,9 +72,9 @@ std::vector<GroupWait> waits_of(const state::State& state, const model::Job& job
       if (purpose == migration && first.is_migrating()) {
         out.push_back(drain_wait(first, *state.node(first.node_id), {}));
       } else if (purpose == lower_count) {
-        out.push_back(
-            {&first, fmt::format("{} is above the count, and stays until {}.", first.name,
-                                 part.canarying() ? "a new version is promoted" : "the lower instances serve")});
+        out.push_back({&first, fmt::format("{} is above the count, and stays until {}.", first.name,
+                                           part.canarying() ? "a new version is promoted"
+                                                            : "the lower instances serve, or its node is drained")});
       } else if (const auto taken = roster.take(first); taken) {
         continue;
       } else if (purpose == migration) {

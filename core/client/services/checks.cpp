@@ -160,18 +160,19 @@ void Checks::answered(Turn& turn, Number number, const Answer& answer) {
 void Checks::found(Now now, Number number, const Finding& finding) {
   One& one = all_.at(number);
   put_due(now.instant + one.check.interval, number);
-  // A result below its threshold is dropped. A check that has not run yet may have passed before an agent restart.
+  // A result below its threshold keeps the status. A check that has not run yet may have passed before an agent
+  // restart.
   const std::int32_t threshold =
       std::max(1, finding.success ? one.check.success_before_passing : one.check.failures_before_critical);
   one.streak =
       std::exchange(one.succeeded, finding.success) == finding.success ? std::min(one.streak, threshold - 1) + 1 : 1;
-  if (one.streak < threshold && one.passes != finding.success) return;
-  one.passes = finding.success;
-  one.result = one.check.stub;
-  one.result.status = finding.success ? "success" : "failure";
+  one.result.status = std::exchange(one.result, one.check.stub).status;
   one.result.status_code = finding.status_code;
   one.result.output = finding.output;
   one.result.timestamp = now.wall.unix_ns / ns_a_second;
+  if (one.streak < threshold && one.passes != finding.success) return;
+  one.passes = finding.success;
+  one.result.status = finding.success ? "success" : "failure";
   outcomes_.push_back(
       {one.alloc_id, one.result.id, finding.success ? CheckStatus::passing : CheckStatus::critical, one.asked_at});
 }

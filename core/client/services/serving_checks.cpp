@@ -100,7 +100,8 @@ void ServingChecks::take_failure(Instant now, Entry& entry) {
   entry.may_be_stale = false;
   if (entry.verdict == Verdict::flapping) flap(now, Verdict::failing, entry);
   if (entry.verdict != Verdict::passing) return;
-  if (now - entry.passes_since >= failures_forgotten_after) entry.failures = 0;
+  // An ignored check usually reports a role, and a delayed report would name two primaries.
+  if (entry.is_ignored || now - entry.passes_since >= failures_forgotten_after) entry.failures = 0;
   entry.failures = std::min(entry.failures + 1, recovery_holds.size());
   entry.verdict = Verdict::failing;
 }

@@ -35,7 +35,7 @@ struct WatchedCheck {
 
   bool restarts() const { return restart && restart->limit > 0; }
   bool allows_health() const {
-    if (status == CheckStatus::unknown) return false;
+    if (status == CheckStatus::unknown) return on_update == "ignore" && !is_in_consul;
     return status == CheckStatus::passing || on_update == "ignore" ||
            (status == CheckStatus::warning && on_update == "ignore_warnings");
   }

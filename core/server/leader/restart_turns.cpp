@@ -114,17 +114,15 @@ void RestartTurns::add(Survey& survey, const model::Allocation& alloc) const {
   using enum scheduler::Roster::Standing;
   const auto standing = survey.roster.instances().at(alloc.id).standing;
   if (standing == failed || standing == unreachable) return;
-  const bool steady = standing != failing && !has_restart_ahead(alloc) && is_steady(survey, alloc);
+  const bool steady = standing > flapping && !has_restart_ahead(alloc) && is_steady(survey, alloc);
   const bool waits = restart_limit_of(alloc) > 0;
-  const bool flaps =
-      model::serving_if_reachable(alloc) == model::Serving::checks_failing && !model::fails_steadily(alloc);
-  if ((alloc.desired_transition.has_restart_turn() && !steady) || (waits && standing == failing && !flaps)) {
+  if ((alloc.desired_transition.has_restart_turn() && !steady) || (waits && standing == failing)) {
     add_waiting_tasks(survey.turns[alloc.id] = {.tasks = stored_turn(alloc).tasks}, alloc, standing == failing);
     return note_holder(survey, alloc);
   }
   if (standing == serving && !steady) survey.roster.correct(alloc, unproven, false);
   if (waits) survey.waiting.push_back(&alloc);
-  if (waits && (flaps || (standing == serving && steady))) survey.ready.push_back(&alloc);
+  if (waits && (standing == flapping || (standing == serving && steady))) survey.ready.push_back(&alloc);
 }
 
 bool RestartTurns::is_steady(Survey& survey, const model::Allocation& alloc) const {

@@ -100,7 +100,7 @@ void RollingRestarts::propose(Now now, const model::Job& job, const std::map<std
         {{"namespace", job.namespace_}, {"job_id", job.id}, {"reason", halted}});
   // An update counts an allocation with a turn as out of service, and may be waiting for it.
   if (const auto deployment = state.latest_deployment(job.namespace_, job.id);
-      ends_a_turn && deployment && deployment->active())
+      (ends_a_turn && deployment && deployment->active()) || has_stand_ins(state, &job))
     command.evals.push_back(evaluation_of(job, model::EvalTrigger::deployment_watcher, now, leader_.rng()));
   const auto then = [this, key = state::Jobs::key(job)](Now at, const Outcome& outcome, Effects&) {
     rolls_.at(key).is_proposing = false;

@@ -59,7 +59,10 @@ class Instances final : public Promise {
       for (const Alloc& alloc : group.allocs) {
         if (is_on_trial(moment.state, *alloc) || !is_settled(moment.state, *alloc)) continue;
         if (outgoing_of(moment.state, *alloc) != nullptr) continue;
-        serving += counts_as_serving(moment.state, *alloc) && !alloc->desired_transition.has_restart_turn() ? 1 : 0;
+        serving += (counts_as_serving(moment.state, *alloc) || may_stand_in(moment.state, group, *alloc)) &&
+                           !alloc->desired_transition.has_restart_turn()
+                       ? 1
+                       : 0;
         if (may_stand_in(moment.state, group, *alloc))
           stand_ins.push_back(alloc);
         else
@@ -98,7 +101,7 @@ class Instances final : public Promise {
 
   static bool may_stand_in(const State& state, const Group& group, const model::Allocation& alloc) {
     return alloc.index() >= group.count() && !has_fixed_indexes(*group.job, *group.spec) &&
-           counts_as_serving(state, alloc);
+           (counts_as_serving(state, alloc) || is_flapping(alloc));
   }
 
   static bool may_have_its_index(const State& state, const model::Allocation& placed) {

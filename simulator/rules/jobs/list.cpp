@@ -28,7 +28,7 @@ constexpr checkers::RuleRow job_rows[] = {
              "`stop_on_client_after`."),
     job_rule("STOP", make_stops, "Allocations stop only for a listed reason, and all that are no longer needed stop."),
     job_rule("INSTANCES", make_instances,
-             "A group reaches `count` unique indexes, and never exceeds `count` plus `canary`."),
+             "A group reaches the indexes 0 to `count - 1`, and never exceeds `count` plus canaries and stand-ins."),
     job_rule("SYSTEM", make_system_jobs,
              "Exactly the feasible nodes run one allocation each, without placement loops."),
     job_rule("LAUNCHES", make_launches,

@@ -49,7 +49,7 @@ class Updates final : public Promise {
     for (const Group& group : moment.groups) {
       if (!group.is_wanted()) continue;
       const auto old = std::ranges::find_if(group.allocs, [&](const Alloc& alloc) {
-        return !has_version(*alloc, *group.job) && is_settled(moment.state, *alloc) &&
+        return !has_version(*alloc, *group.job) && alloc->index() < group.count() && is_settled(moment.state, *alloc) &&
                incoming_of(moment.state, *alloc) == nullptr && moment.state.node(alloc->node_id)->ready();
       });
       if (old == group.allocs.end() || past_.is_held(moment.state, group) || waits_for_health(moment, group)) continue;

@@ -62,7 +62,8 @@ Rule::Wrong ServingReports::count_failures(const core::model::Allocation& stored
   Watched& watched = watched_[stored.id];
   if (watched.epoch != epoch) watched = {epoch, {}};
   for (const core::model::UnhealthyCheck& check : report.unhealthy_checks) {
-    if (check.pending || check.flapping || std::ranges::count(stored.unhealthy_checks, check) > 0) continue;
+    if (check.pending || check.flapping || check.ignored || std::ranges::count(stored.unhealthy_checks, check) > 0)
+      continue;
     std::vector<TrueTime>& times = watched.failures[{check.service, check.check}];
     // Checks with equal names count once.
     std::erase_if(times, [&](TrueTime at) { return at == now || now - at > std::chrono::minutes(1); });

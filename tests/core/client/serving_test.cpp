@@ -114,6 +114,17 @@ TEST_F(ClientServing, FlappingCheckThatKeepsFailingIsUnlisted) {
   EXPECT_FALSE(is_listed());
 }
 
+TEST_F(ClientServing, ARoleCheckIsNeverHeld) {
+  group().services[0].checks[0].on_update = "ignore";
+  start();
+  for (int swap = 0; swap < 6; ++swap) {
+    answer(503, 2s);
+    EXPECT_FALSE(is_listed());
+    answer(200, 2s);
+    EXPECT_TRUE(is_listed());
+  }
+}
+
 TEST_F(ClientServing, ThresholdsCountResultsInARow) {
   group().services[0].checks[0].failures_before_critical = 4;
   group().services[0].checks[0].success_before_passing = 3;

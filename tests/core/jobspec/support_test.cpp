@@ -116,7 +116,7 @@ TEST(SecretWarnings, NameAnEngineThatVaultDoesNotHave) {
   EXPECT_FALSE(with_engine("kv_v2").contains("engine"));
 }
 
-TEST(Support, StartBeforeStopMayIgnoreNoCheck) {
+TEST(Support, StartBeforeStopNeedsTheChecksThatPaceIt) {
   const auto errors = [](const std::string& in_update, const std::string& in_check) {
     const std::string blocks =
         "update {\nstart_before_stop = true\n" + in_update + "\n}\nservice {\ncheck {\n" + in_check + "\n}\n}";
@@ -127,7 +127,7 @@ TEST(Support, StartBeforeStopMayIgnoreNoCheck) {
   };
   EXPECT_EQ(errors("", ""), 0);
   EXPECT_EQ(errors(R"(health_check = "task_states")", ""), 1);
-  EXPECT_EQ(errors("", R"(on_update = "ignore")"), 1);
+  EXPECT_EQ(errors("", R"(on_update = "ignore")"), 0);
 }
 
 TEST(Support, NamesTemplatesWithTheServingFilter) {

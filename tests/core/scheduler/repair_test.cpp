@@ -229,10 +229,10 @@ TEST_F(ServiceRepair, KeepsWhatRunsOverWhatFailedWhenTheCountGoesDown) {
   crash(before[0]->id);
   crash(before[1]->id);
   world.run(service(2, "a", 1, 1));
-  EXPECT_EQ(world.live("web").size(), 2U);
+  EXPECT_EQ(live(), "0:a 2:a 3:a");
   EXPECT_FALSE(deployment().requires_promotion());
   deploy(service(2, "a", 1, 1));
-  EXPECT_EQ(live(), "2:a 3:a");
+  EXPECT_EQ(live(), "0:a 1:a");
   EXPECT_TRUE(world.evals(model::EvalStatus::pending).empty());
 }
 

@@ -36,6 +36,7 @@ struct Rollout : testing::Test {
   void report_health(const std::string& id, bool healthy) {
     model::Allocation alloc = *world.state.alloc(id);
     alloc.client_status = ClientStatus::running;
+    alloc.task_states["server"].state = model::TaskRunState::running;
     alloc.deployment_status = model::AllocDeploymentStatus{.healthy = healthy, .timestamp = world.now};
     world.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
   }

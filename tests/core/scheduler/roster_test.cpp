@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/model/serving.hpp"
 #include "core/scheduler/applier.hpp"
 #include "core/scheduler/plan_checks.hpp"
 #include "tests/core/scheduler/web_job.hpp"
@@ -16,14 +17,15 @@ struct GroupRoster : testing::Test, WebJob {
   using Kind = scheduler::Roster::Obstacle::Kind;
 
   GroupRoster() {
-    for (const std::string id : {"a1", "a2", "b1"}) {
-      model::Node node = make_node(id);
-      node.meta["zone"] = id.substr(0, 1);
-      node.attributes[model::handover_attribute] = "true";
-      world.add(node);
-    }
+    for (const std::string id : {"a1", "a2", "b1"}) add_node(id);
   }
 
+  void add_node(const std::string& id) {
+    model::Node node = make_node(id);
+    node.meta["zone"] = id.substr(0, 1);
+    node.attributes[model::handover_attribute] = "true";
+    world.add(node);
+  }
   scheduler::Roster roster(Purpose purpose) const {
     const model::Job& job = *world.state.job("default", "web");
     return {world.state, job, job.task_groups[0], purpose, scheduler::allocs_by_group(world.state, job)["web"]};
@@ -61,6 +63,16 @@ TEST_F(GroupRoster, PacesByAllChecksButIgnoredOnes) {
   }
 }
 
+TEST_F(GroupRoster, KeepsTheLastInstanceAlthoughItFlaps) {
+  deploy(service(2, "a"));
+  report(0, {{"web", "http"}});
+  report(1, {{.service = "web", .check = "http", .flapping = true}});
+  for (const Purpose purpose : {Purpose::update, Purpose::migration, Purpose::restart})
+    EXPECT_EQ(roster(purpose).take_some({&instance(1), &instance(0)}), scheduler::AllocList{&instance(0)});
+  world.run(service(1, "a"));
+  EXPECT_EQ(live(), "0:a 1:a");
+}
+
 TEST_F(GroupRoster, FindsTheIgnoredCheckInTheReportOfAnOlderClient) {
   model::Job job = service(1, "a");
   for (const char* const name : {"${NOMAD_JOB_NAME}", "${NOMAD_JOB_NAME}-primary"}) {
@@ -81,6 +93,7 @@ TEST_F(GroupRoster, TakesFromTheFullerZoneFirst) {
 }
 
 TEST_F(GroupRoster, DoesNotLeaveAZoneToStartBeforeStop) {
+  add_node("a3");
   deploy(over_zones(filling_a_node(service(2, "a"))));
   for (const std::size_t index : {0U, 1U}) report(index, {});
   model::Job job = over_zones(filling_a_node(service(2, "b", 2)));

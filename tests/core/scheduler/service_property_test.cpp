@@ -115,7 +115,13 @@ struct ServiceHistory : WebJob {
       RC_ASSERT((canary ? canaries : regular).insert(alloc->index()).second);
     }
     if (!awaits_promotion()) allowed_count = *group().count;
-    RC_ASSERT(std::ssize(regular) <= allowed_count);
+    std::int64_t serving = 0, stand_ins = 0;
+    for (const Alloc& alloc : world.live("web")) {
+      const bool serves = alloc->client_status == ClientStatus::running && regular.contains(alloc->index());
+      (alloc->index() < allowed_count ? serving : stand_ins) += serves && !unpromoted ? 1 : 0;
+    }
+    RC_ASSERT(std::ssize(regular) - stand_ins <= allowed_count);
+    RC_ASSERT(serving + stand_ins <= allowed_count);
     RC_ASSERT(std::ssize(canaries) <= group().update->canary);
     if (!unpromoted) return;
     // Before the promotion, no allocation is stopped for the update.

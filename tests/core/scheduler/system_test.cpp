@@ -49,6 +49,7 @@ struct OnAllNodes : testing::Test {
   model::Evaluation evaluate() { return world.process(world.new_eval("logs", EvalTrigger::node_update)); }
   void report_healthy(model::Allocation alloc) {
     alloc.client_status = ClientStatus::running;
+    alloc.task_states["server"].state = model::TaskRunState::running;
     alloc.deployment_status = model::AllocDeploymentStatus{.healthy = true, .timestamp = world.now};
     world.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
   }

@@ -13,6 +13,7 @@ model::Job WebJob::service(std::int32_t count, const std::string& release, std::
   model::TaskGroup& group = job.task_groups[0];
   group.update.emplace();
   group.update->max_parallel = max_parallel;
+  group.update->health_check = "checks";
   group.update->canary = canaries;
   group.reschedule_policy = model::ReschedulePolicy{.delay = 30s, .delay_function = "constant", .unlimited = true};
   group.tasks[0].env["RELEASE"] = release;

@@ -65,11 +65,11 @@ void expect_to_hold(std::uint64_t seed, std::string_view situation, bool with_de
 }
 
 TEST(Histories, InstancesThatFilledAFailedVersionsCountAreReplacedUntilAPromotion) {
-  expect_to_hold(53015353, "on client-3, version 0: run, pending, replaces 6590c24d");
+  expect_to_hold(53015353, "on client-3, version 0: run, pending, replaces");
 }
 
 TEST(Histories, AnUpdateNeedNotKnowOfAnAllocStopDuringItsPlan) {
-  expect_to_hold(53016217, "version 2: run, running, migrating");
+  expect_to_hold(53016217, "version 1: run, running, healthy, migrating");
 }
 
 TEST(Histories, ASystemUpdateDoesNotWaitForANodeThatNoLongerMeetsItsConstraints) {

@@ -63,7 +63,8 @@ TEST_F(NomadDifferences, DoNotTouchAPlainUpdate) {
 }
 
 TEST_F(NomadDifferences, ADrainStopsAnInstanceThatHasNoRoom) {
-  run({.memory_mb = 600});
+  run({.id = "agent", .job = "type = \"system\"", .group = "", .memory_mb = 400});
+  run({.memory_mb = 400});
   trial_.drained = first_client_;
   expect_doubt("no room elsewhere");
   EXPECT_NE(verdict_of(own_, "web >= 2"), "FAILED");

@@ -74,6 +74,25 @@ bool has_due_evaluation(const state::State& state, const model::Job& job) {
   return found;
 }
 
+// The totals spare most jobs the search.
+bool has_stand_ins(const state::State& state, const model::Job* job) {
+  if (job == nullptr || !job->is_service() || job->stop || job->version == 0) return false;
+  const auto is_above_count = [&](const std::string& name, std::int64_t number) {
+    return job->find_group(name) != nullptr && number > job->find_group(name)->count;
+  };
+  bool found = false;
+  const auto totals = state.job_summary(job->namespace_, job->id);
+  if (totals != nullptr && std::ranges::any_of(totals->summary, [&](const auto& one) {
+        return is_above_count(one.first,
+                              one.second.running + one.second.starting + one.second.queued + one.second.unknown);
+      }))
+    state.allocs_of_job(job->namespace_, job->id, [&](const state::Ref<model::Allocation>& alloc) {
+      found = !alloc->terminal() && is_above_count(alloc->task_group, alloc->index() + 1);
+      return !found;
+    });
+  return found;
+}
+
 bool follows_nodes(const model::Job& job) {
   if (!job.is_per_node() || job.stop || job.is_periodic() || job.is_parameterized()) return false;
   return job.is_system() || job.status != model::JobStatus::dead;
@@ -123,12 +142,17 @@ std::vector<model::Evaluation> evaluations_of_updates(const state::State& state,
                                                       const std::vector<model::Allocation>& updates, Now now,
                                                       Rng& rng) {
   std::vector<model::Evaluation> out;
-  std::set<std::pair<std::string, std::string>> seen;
+  std::set<std::pair<std::string, std::string>> seen, searched;
   for (const model::Allocation& update : updates) {
     const auto alloc = state.alloc(update.id);
     if (!alloc || alloc->terminal()) continue;
     const auto job = state.job(alloc->namespace_, alloc->job_id);
-    const auto trigger = trigger_of(state, *alloc, update, job.get());
+    auto trigger = trigger_of(state, *alloc, update, job.get());
+    if (!trigger && job != nullptr && job->is_service() && job->version > 0 &&
+        ((job->find_group(alloc->task_group) != nullptr &&
+          alloc->index() >= job->find_group(alloc->task_group)->count) ||
+         (searched.emplace(job->namespace_, job->id).second && has_stand_ins(state, job.get()))))
+      trigger = model::EvalTrigger::node_update;
     const model::Job* const of = job ? job.get() : alloc->job.get();
     if (trigger && of != nullptr && seen.emplace(of->namespace_, of->id).second)
       out.push_back(evaluation_of(*of, *trigger, now, rng));

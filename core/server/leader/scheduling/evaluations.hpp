@@ -34,4 +34,7 @@ std::vector<model::Evaluation> evaluations_of_rebalance(const state::State& stat
 /// Did a registration change what schedulers look at?
 bool needs_evaluation(const model::Node& before, const model::Node& after);
 
+/// Whether a live allocation is above its group's count, and so depends on the health of the others. `job` may be null.
+bool has_stand_ins(const state::State& state, const model::Job* job);
+
 }  // namespace core::server

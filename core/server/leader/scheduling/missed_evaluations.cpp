@@ -67,21 +67,6 @@ Orphans orphans_placed_by(const state::State& state, const state::ApplyPlanResul
   return out;
 }
 
-// Adds an allocation above the group's count, if there is one. The totals spare most groups the search.
-void add_stand_in(const state::State& state, const model::Job* job, std::string_view name, Orphans& out) {
-  const model::TaskGroup* const group =
-      job != nullptr && job->is_service() && !job->stop ? job->find_group(name) : nullptr;
-  const auto summary = group != nullptr ? state.job_summary(job->namespace_, job->id) : nullptr;
-  if (summary == nullptr || !summary->summary.contains(group->name)) return;
-  const model::TaskGroupSummary& totals = summary->summary.at(group->name);
-  if (totals.running + totals.queued <= group->count) return;
-  state.allocs_of_job(job->namespace_, job->id, [&](const state::Ref<model::Allocation>& alloc) {
-    const bool is_above = !alloc->terminal() && alloc->task_group == name && alloc->index() >= group->count;
-    if (is_above) out.push_back(alloc);
-    return !is_above;
-  });
-}
-
 }  // namespace
 
 // The previous leader may have lost leadership before it proposed the evaluations.
@@ -90,13 +75,6 @@ void MissedEvaluations::begin(Now now, Effects& effects) {
   std::vector<std::string> node_ids;
   for (auto it = state.shortlists().node_uses().begin(); !it.at_end(); ++it) node_ids.push_back(it->key);
   Orphans orphans = orphans_on(state, node_ids, {});
-  for (auto it = state.shortlists().group_totals().begin(); !it.at_end(); ++it) {
-    if (it->value.steady + it->value.others < 2) continue;
-    const std::string_view key = it->key;
-    const std::size_t end = key.find('\0', key.find('\0') + 1);
-    add_stand_in(state, state.row<state::Jobs>(key.substr(0, end)).get(), key.substr(end + 1 + sizeof(std::uint64_t)),
-                 orphans);
-  }
   std::ranges::sort(orphans, {}, &model::Allocation::id);
   evaluate_orphans(now, orphans, effects);
 }
@@ -104,21 +82,16 @@ void MissedEvaluations::begin(Now now, Effects& effects) {
 void MissedEvaluations::applied(Now now, const state::Command& command, const state::Applied& result,
                                 Effects& effects) {
   if (!result.error.empty()) return;
-  std::set<std::array<std::string_view, 3>> groups;
-  if (base::holds_alternative<state::UpdateAllocsFromClient>(command))
-    for (const state::ServingChange& change : result.serving)
-      if (change.alloc->job->is_service())
-        groups.insert({change.alloc->namespace_, change.alloc->job_id, change.alloc->task_group});
-  if (const auto* const marks = base::get_if<state::UpdateDesiredTransition>(&command))
-    for (const auto& [id, mark] : marks->transitions)
-      if (const auto alloc = mark.restart_turn ? leader_.state().alloc(id) : nullptr)
-        groups.insert({alloc->namespace_, alloc->job_id, alloc->task_group});
-  Orphans stand_ins;
-  for (const auto& [namespace_, job_id, group] : groups)
-    add_stand_in(leader_.state(), leader_.state().job(namespace_, job_id).get(), group, stand_ins);
-  evaluate_orphans(now, stand_ins, effects);
   if (const model::Job* const job = job_registered_by(command)) {
     if (follows_nodes(*job)) last_registration_ = now.wall;
+  } else if (const auto* reports = base::get_if<state::UpdateAllocsFromClient>(&command)) {
+    // A lower count may have overtaken the reports.
+    std::set<std::pair<std::string_view, std::string_view>> seen;
+    for (const model::Evaluation& eval : reports->evals) seen.emplace(eval.namespace_, eval.job_id);
+    for (const state::ServingChange& change : result.serving)
+      if (change.alloc->job->is_service() && seen.emplace(change.alloc->namespace_, change.alloc->job_id).second &&
+          has_stand_ins(leader_.state(), leader_.state().job(change.alloc->namespace_, change.alloc->job_id).get()))
+        evaluate_orphans(now, {change.alloc}, effects);
   } else if (const auto* node = base::get_if<state::RegisterNode>(&command)) {
     node_changed(now, node->node.id, node->evals, node->time, false, effects);
   } else if (const auto* status = base::get_if<state::UpdateNodeStatus>(&command)) {
