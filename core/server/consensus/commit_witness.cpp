@@ -45,6 +45,17 @@ std::optional<raft::Index> first_difference(const raft::Log& log, const raft::Ap
   return std::nullopt;
 }
 
+// A leader never sends two entries with one index and term, unless it has forgotten that it led this term before.
+std::optional<raft::Index> first_rewritten(const raft::Log& log, const raft::AppendEntries& message) {
+  for (const raft::Entry& entry : message.entries) {
+    if (entry.index > log.last_index()) break;
+    if (entry.index > log.base_index() && log.term_at(entry.index) == entry.term &&
+        log.at(entry.index).bytes() != entry.bytes())
+      return entry.index;
+  }
+  return std::nullopt;
+}
+
 // Formats each command from index `first` onward as one line of JSON.
 std::string commands_from(const raft::Log& log, raft::Index first) {
   std::string out;
@@ -138,17 +149,17 @@ std::optional<CommitWitness::Loss> CommitWitness::take_loss(const raft::Raft& ra
   const bool has_second_leader = is_second_leader(from, message);
   if (!has_second_leader && (append == nullptr || append->term < raft.term())) return std::nullopt;
   const CommitMark committed = own(raft);
-  const bool is_same_term = has_second_leader && committed.term == noted_.term;
-  if (has_second_leader && !is_same_term) return std::nullopt;
-  const auto first = is_same_term ? raft.log().first_of_term_at(committed.index)
-                                  : first_difference(raft.log(), *append, committed.index);
+  if (has_second_leader && committed.term != noted_.term) return std::nullopt;
+  auto first = has_second_leader ? raft.log().first_of_term_at(committed.index) : first_rewritten(raft.log(), *append);
+  const bool is_same_term = first.has_value();
+  if (!first) first = first_difference(raft.log(), *append, committed.index);
   if (!first) return std::nullopt;
   const std::string folder = directory_ + "/lost";
   const std::string file = fmt::format("{}/term-{}-from-{}.jsonl", folder, committed.term.value, first->value);
   noted_ = {};
   noted_leader_ = 0;
   return Loss{*first,
-              committed.index,
+              std::max(*first, committed.index),
               *first <= raft.known_committed(),
               is_same_term,
               file,

@@ -269,6 +269,19 @@ TEST_F(CommitWitnessTest, ASecondLeaderOfTheSameTermStopsTheServerAndMarksItsFol
   EXPECT_TRUE(files_["server/raft/older-copy"].contains("voted twice"));
 }
 
+TEST_F(CommitWitnessTest, ALeaderThatLeadsItsOwnTermAgainStopsTheServer) {
+  append("b", 1, 1, 5, 5);
+  append("b", 1, 4, 5, 5);
+  EXPECT_EQ(why_stopped(), "");
+  raft::Entry other = entry(1, 9);
+  other.index = {4};
+  raft::AppendEntries message{.term = {1}, .previous_index = {3}, .previous_term = {1}};
+  message.entries = std::vector{other};
+  deliver("b", message);
+  EXPECT_TRUE(why_stopped().contains("older copy")) << why_stopped();
+  EXPECT_TRUE(files_["server/raft/lost/term-1-from-4.jsonl"].contains("eval-5"));
+}
+
 TEST_F(CommitWitnessTest, ReplacingUncommittedEntriesIsNoLoss) {
   append("b", 1, 1, 5, 3);
   append("c", 2, 4, 4, 4);
