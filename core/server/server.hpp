@@ -213,6 +213,7 @@ struct Committed {
   Tag tag;
   std::uint64_t index = 0;
   state::Applied applied;
+  std::shared_ptr<const state::State> earlier{};  // if set, the answer is built from this state
 };
 /// The error of a write that is refused with FailureCode::leadership_transfer.
 inline constexpr std::string_view transferring_text = "leadership transfer in progress";

@@ -70,7 +70,8 @@ void Writes::committed(Turn& turn, ApiRequest& request, const api::Write& write,
     return turn.route(std::move(request));
   }
   if (may_repeat && (write.then_again || !error.empty())) return turn.route(std::move(request));
-  replies_.answer(turn, request.caller, write.answer(done.index, done.applied, server_->state()));
+  replies_.answer(turn, request.caller,
+                  write.answer(done.index, done.applied, done.earlier ? *done.earlier : server_->state()));
 }
 
 void Writes::refused(Turn& turn, ApiRequest& request, const server::Refused& refusal) {

@@ -466,6 +466,14 @@ void Consensus::apply(const raft::Entry& entry, std::vector<Output>& out, world:
     }
     snapshots_.decoded(last_now_, read->plain_bytes);
     if (read->level.level > 1) state_.raise_level(std::move(read->level));
+    if (const auto* change = base::get_if<state::ChangeVariable>(read->command.get());
+        change != nullptr && proposal &&
+        (change->change == model::VariableChange::remove || change->change == model::VariableChange::remove_cas))
+      for (Output& output : out)
+        if (auto* const done = base::get_if<Applied>(&output); done != nullptr && done->earlier == nullptr)
+          if (const auto* write = base::get_if<state::ChangeVariable>(done->command.get());
+              write != nullptr && state::Variables::key(write->variable) == state::Variables::key(change->variable))
+            done->earlier = std::make_shared<const state::State>(state_);
     events_.before(*read->command, state_);
     state::Applied result = known != nullptr ? known->apply(state_, origin_, entry.index.value, read->command)
                                              : state_.apply(entry.index.value, *read->command);

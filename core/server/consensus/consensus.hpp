@@ -58,6 +58,8 @@ class Consensus {
     std::optional<raft::ProposalId> proposal;
     std::shared_ptr<const state::Command> command;  // large, as are few outputs
     state::Applied result;
+    /// Set if a later entry of the same batch deletes its variable: the state before that, for the answer.
+    std::shared_ptr<const state::State> earlier{};
   };
   /// A change of the peer set is committed.
   struct ConfigurationCommitted {

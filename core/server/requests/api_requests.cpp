@@ -37,7 +37,7 @@ void ApiRequests::on(Turn& turn, const RemovePeerRequested& request) {
 void ApiRequests::on(Turn& turn, const Consensus::Applied& applied) {
   if (!applied.proposal) return;
   if (const auto write = writes_.extract(*applied.proposal))
-    turn.output(Committed{write.mapped(), applied.index, applied.result});
+    turn.output(Committed{write.mapped(), applied.index, applied.result, applied.earlier});
 }
 
 void ApiRequests::on(Turn& turn, const Consensus::ConfigurationCommitted& committed) {

@@ -15,16 +15,6 @@ Duration lock_time(const json::value& variable, std::string_view path) {
 // The leader's clock may run a little fast.
 Duration at_least(Duration time) { return time - time / 20; }
 
-// A response is built after a whole batch of writes. If one of them deletes the variable, its CreateIndex is lost.
-bool may_be_deleted_before_response(const Call& write) {
-  const std::string target = fmt::format("/v1/var/{}?namespace={}", write.id, write.namespace_);
-  return std::ranges::any_of(write.history.exchanges, [&](const Exchange& other) {
-    return other.method == "DELETE" && other.sent <= write.exchange.answered && split(other.target, '&')[0] == target &&
-           (other.has_unknown_outcome() ||
-            (other.status == 204 && number_in(other.header("X-Nomad-Index")) > write.index));
-  });
-}
-
 json::value store_variable(Attempt& attempt, const json::value& lock) {
   const json::value& given = at(attempt.call.body, "Items");
   json::object variable{{"Path", attempt.call.id}, {"Lock", lock}};
@@ -32,7 +22,6 @@ json::value store_variable(Attempt& attempt, const json::value& lock) {
   json::value shown = store_object(attempt, std::move(variable));
   attempt.event_type = "VariableUpdated";
   if (given.is_null()) shown.as_object().erase("Items");
-  if (may_be_deleted_before_response(attempt.call)) shown.as_object().erase("CreateIndex");
   return shown;
 }
 
