@@ -18,8 +18,11 @@ class Search {
   // False when the search is over.
   bool round(unsigned choices) {
     steps_.clear();
-    first_ = true;
-    dive(model_.initial(), static_cast<std::uint8_t>(choices));
+    first_ = options_.model.history == 0;
+    State initial = model_.initial();
+    out_.broken = initial.invariants->broken();
+    if (out_.broken) finish(Explored::End::fell);
+    if (!over_) dive(std::move(initial), static_cast<std::uint8_t>(choices));
     out_.states = visited_.size();
     return !over_;
   }
@@ -34,7 +37,7 @@ class Search {
     model_.carry_out(state, choice);
     steps_.push_back(choice);
     out_.longest = std::max(out_.longest, steps_.size());
-    if (++out_.transitions % transitions_between_looks == 0) {
+    if (out_.transitions++ % transitions_between_looks == 0) {
       if (options_.deadline && Wall::now() > *options_.deadline) finish(Explored::End::time_over);
       if (visited_.size() > options_.max_states) finish(Explored::End::too_many_states);
     }
@@ -108,6 +111,8 @@ std::string story(const ModelOptions& options, const std::vector<Choice>& path) 
   Model model(options);
   State state = model.initial();
   std::string out;
+  for (std::size_t at = 0; at < options.servers && options.history != 0; ++at)
+    out += fmt::format("  after history {}, {}\n", options.history, model.text(state, at));
   std::size_t number = 0;
   for (const Choice choice : path) {
     // Whom it happens to: of a late message its receiver, which the choice does not name.

@@ -52,7 +52,34 @@ State Model::initial() {
     handle(state, i, Bootstrap{configuration});
   }
   while (const auto next = usual(state)) carry_out(state, *next);
+  if (options_.history != 0) wander(state);
   return state;
+}
+
+// It may end with messages in flight and servers down.
+void Model::wander(State& state) {
+  core::Rng rng(options_.history);
+  // Commands and reads are numbered by what is left, so these numbers are above any budget of the search.
+  state.left = {2, 2, 250, 6, 2, 6, 3, 4, 3, 250};
+  std::uint64_t commuting = 0;
+  for (auto left = 5 + rng.below(40); left > 0 && !state.invariants->broken();) {
+    const auto next = usual(state);
+    std::vector<Choice> choices;
+    if (!next || rng.chance(0.08)) alternatives(state, next, choices, commuting);
+    if (!next && choices.empty()) break;
+    left -= choices.empty() ? 0 : 1;
+    carry_out(state, choices.empty() ? *next : choices[rng.below(choices.size())]);
+  }
+  state.left = options_.budget;
+}
+
+std::optional<std::size_t> Model::newest_leader(const State& state) const {
+  std::optional<std::size_t> out;
+  for (std::size_t i = 0; i < options_.servers; ++i)
+    if (const auto& raft = state.servers[i]->raft;
+        raft && raft->is_leader() && (!out || raft->term() > state.servers[*out]->raft->term()))
+      out = i;
+  return out;
 }
 
 std::optional<Choice> Model::usual(const State& state) const {
@@ -85,6 +112,12 @@ void Model::alternatives(const State& state, const std::optional<Choice>& usual,
         add(ChoiceKind::propose, i);
       if (state.servers[i]->slow_disk && !state.servers[i]->writes.empty()) add(ChoiceKind::disk_catches_up, i);
       add_crashes(i);
+      if (state.left.changes > 0 && newest_leader(state)) add(ChoiceKind::change, i);
+      const auto& raft = state.servers[i]->raft;
+      if (raft && state.left.snapshots > 0 && raft->commit_index() > state.servers[i]->disk.snapshot_index())
+        add(ChoiceKind::snapshot, i);
+      if (raft && raft->is_leader() && state.left.transfers > 0) add(ChoiceKind::transfer, i);
+      if (raft && raft->is_leader() && state.left.reads > 0) add(ChoiceKind::read, i);
     }
     for (std::size_t i = 0; i < state.late.size(); ++i)
       if (i == 0 || state.late[i].hash != state.late[i - 1].hash) add(ChoiceKind::arrive_late, i);
@@ -163,6 +196,28 @@ void Model::carry_out(State& state, Choice choice) {
       --state.left.proposals;
       return handle(state, at, Proposed{ProposalId{1}, std::make_shared<const std::string>(payload)});
     }
+    case ChoiceKind::change: {
+      --state.left.changes;
+      const std::size_t leader = newest_leader(state).value();
+      ConfigurationChange change = AddVoter{name(at), name(at) + ":4647"};
+      if (state.servers[leader]->raft->configuration().contains(name(at))) change = RemoveServer{name(at)};
+      return handle(state, leader, ConfigurationProposed{ProposalId{1}, change});
+    }
+    case ChoiceKind::snapshot: {
+      --state.left.snapshots;
+      const SnapshotMeta meta = state.servers[at]->raft->snapshot_meta();
+      state.own_invariants().check_snapshot(at, meta);
+      state.own(at).disk.write(meta);
+      return handle(state, at, SnapshotTaken{meta});
+    }
+    case ChoiceKind::transfer:
+      --state.left.transfers;
+      return handle(state, at, TransferRequested{});
+    case ChoiceKind::read: {
+      const ReadId id{state.left.reads--};
+      state.own_invariants().read_asked(id);
+      return handle(state, at, ReadRequested{id});
+    }
     case ChoiceKind::kill:
       --state.left.kills;
       return end(state, at, false);
@@ -194,7 +249,8 @@ void Model::handle(State& state, std::size_t at, const Event& event) {
   std::array<const property::RaftDisk*, max_servers> disks{};
   for (std::size_t i = 0; i < options_.servers; ++i) disks[i] = &state.servers[i]->disk;
   RaftInvariants& invariants = state.own_invariants();
-  if (invariants.observe(at, *server.raft, effects_, {disks.data(), options_.servers})) {
+  if (invariants.observe(at, *server.raft, effects_, {disks.data(), options_.servers}) ||
+      core::base::holds_alternative<ReadRequested>(event)) {
     bytes_.clear();
     invariants.append_memory(bytes_);
     core::describe::Hasher hasher;
@@ -214,6 +270,14 @@ void Model::carry_out_effects(State& state, std::size_t at) {
       state.under_way.push_back(parcel(at, to, MessageReceived{name(at), std::move(send->message)}));
     } else if (auto* persist = core::base::get_if<Persist>(&effect)) {
       state.servers[at]->writes.push_back(std::move(*persist));
+    } else if (core::base::holds_alternative<SnapshotWanted>(effect)) {
+      auto snapshot = std::make_shared<Snapshot>();
+      snapshot->meta = state.servers[at]->raft->snapshot_meta();
+      snapshot->chunks = {std::make_shared<const std::string>(RaftInvariants::chunk_text(snapshot->meta.index, 0, 1))};
+      state.under_way.push_back(parcel(at, at, SnapshotBuilt{std::move(snapshot)}));
+    } else if (const auto* whole = core::base::get_if<SnapshotReceived>(&effect)) {
+      state.servers[at]->disk.write(whole->snapshot->meta);
+      state.under_way.push_back(parcel(at, at, SnapshotStored{whole->snapshot->meta, ""}));
     }
   }
 }
@@ -224,6 +288,7 @@ void Model::start(State& state, std::size_t at) {
   config.self = name(at);
   config.address = config.self + ":4647";
   config.max_append_entries = options_.max_append_entries;
+  config.trailing_logs = 0;
   server.raft.emplace(config, server.disk.restored(), core::Rng(at), server.clock);
   server.slow_disk = false;
   state.own_invariants().restarted(at, server.disk);
@@ -254,6 +319,7 @@ void Model::rehash(Server& server) {
   for (const Persist& write : server.writes) append_fingerprint(write, bytes_);
   append_fingerprint(Persist{{}, server.disk.state, {}, {}, server.disk.log}, bytes_);
   hasher.add(std::string_view(bytes_));
+  hasher.add(server.disk.snapshot_index().value << 32 | server.disk.base.index.value);
   server.hash = hasher.value();
 }
 
@@ -261,7 +327,8 @@ Parcel Model::parcel(std::size_t from, std::size_t to, Event event) {
   bytes_.clear();
   if (const auto* message = core::base::get_if<MessageReceived>(&event)) append_fingerprint(message->message, bytes_);
   core::describe::Hasher hasher;
-  hasher.add(std::uint64_t{from << 8 | to});
+  hasher.add(std::uint64_t{event.index() << 16 | from << 8 | to});
+  if (const auto* built = core::base::get_if<SnapshotBuilt>(&event)) hasher.add(built->snapshot->meta.index.value);
   hasher.add(std::string_view(bytes_));
   return {static_cast<std::uint8_t>(from), static_cast<std::uint8_t>(to),
           std::make_shared<const Event>(std::move(event)), hasher.value()};
@@ -270,7 +337,8 @@ Parcel Model::parcel(std::size_t from, std::size_t to, Event event) {
 std::string Model::text(const State& state, Choice choice) const {
   const auto of = [](const Parcel& parcel) {
     const auto* message = core::base::get_if<MessageReceived>(parcel.event.get());
-    return message != nullptr ? core::describe::text_of(message->message) : std::string("the connection closed");
+    return message != nullptr ? core::describe::text_of(message->message)
+                              : std::string(parcel.from == parcel.to ? "a snapshot is ready" : "the connection closed");
   };
   const std::string at = name(choice.which);
   switch (choice.kind) {
@@ -283,6 +351,14 @@ std::string Model::text(const State& state, Choice choice) const {
       return at + "'s timer fires";
     case ChoiceKind::propose:
       return at + " receives a command to propose";
+    case ChoiceKind::change:
+      return "the leader is asked to add or remove " + at;
+    case ChoiceKind::snapshot:
+      return at + " takes a snapshot";
+    case ChoiceKind::transfer:
+      return at + " is asked to transfer its leadership";
+    case ChoiceKind::read:
+      return at + " is asked for a read";
     case ChoiceKind::kill:
       return at + " is killed";
     case ChoiceKind::lose_power:

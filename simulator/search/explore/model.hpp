@@ -13,6 +13,7 @@ struct ModelOptions {
   std::size_t servers = 3;
   Budget budget;
   std::size_t max_append_entries = 1;  // in one message: small ones have more ways to go wrong
+  std::uint64_t history = 0;           // the seed of a random history that leads to the initial state; 0: none
 };
 
 class Model {
@@ -39,6 +40,8 @@ class Model {
  private:
   void handle(State& state, std::size_t server, const core::raft::Event& event);
   void carry_out_effects(State& state, std::size_t server);
+  void wander(State& state);
+  std::optional<std::size_t> newest_leader(const State& state) const;
   void start(State& state, std::size_t server);
   void end(State& state, std::size_t server, bool power);
   void rehash(Server& server);

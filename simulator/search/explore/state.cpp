@@ -22,11 +22,7 @@ std::uint64_t State::key(std::size_t count) const {
   for (const Parcel& parcel : under_way) hasher.add(parcel.hash);
   for (const Parcel& parcel : late) hasher.add(parcel.hash);
   hasher.add(memory_hash);
-  std::uint64_t budget = 0;
-  for (const std::uint8_t part :
-       {left.kills, left.power_losses, left.proposals, left.losses, left.duplicates, left.delays})
-    budget = budget << 8 | part;
-  hasher.add(budget);
+  hasher.add(std::string_view(reinterpret_cast<const char*>(&left), sizeof left));
   return hasher.value();
 }
 

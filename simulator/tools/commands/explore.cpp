@@ -20,6 +20,12 @@ struct Asked {
   std::uint64_t losses = 1;
   std::uint64_t duplicates = 0;
   std::uint64_t delays = 1;
+  std::uint64_t changes = 0;
+  std::uint64_t snapshots = 0;
+  std::uint64_t transfers = 0;
+  std::uint64_t reads = 0;
+  std::uint64_t histories = 0;
+  std::uint64_t seed = 1;
   std::uint64_t batch = 1;
   std::uint64_t states = 50'000'000;
   core::Duration time{};  // none: as long as it takes
@@ -38,6 +44,13 @@ void declare(Options& options, Asked& asked) {
   options.number("--duplicates", asked.duplicates, "N", "maximum duplicated messages per path (default: 0)", 0, 100);
   options.number("--delays", asked.delays, "N",
                  "maximum delayed messages, slow disks and early timers per path (default: 1)", 0, 100);
+  options.number("--changes", asked.changes, "N", "maximum membership changes per path (default: 0)", 0, 100);
+  options.number("--snapshots", asked.snapshots, "N", "maximum snapshots per path (default: 0)", 0, 100);
+  options.number("--transfers", asked.transfers, "N", "maximum leadership transfers per path (default: 0)", 0, 100);
+  options.number("--reads", asked.reads, "N", "maximum linearizable reads per path (default: 0)", 0, 100);
+  options.number("--histories", asked.histories, "N",
+                 "start from the ends of N random histories instead of a new cluster");
+  options.number("--seed", asked.seed, "N", "the seed of the first history (default: 1)", 1);
   options.number("--batch", asked.batch, "N", "log entries per message (default: 1)", 1, 64);
   options.number("--states", asked.states, "N", "stop after this many distinct states (default: 50000000)", 1);
   options.duration("--time", asked.time, "T", "time limit");
@@ -48,8 +61,10 @@ explore::ExploreOptions options_of(const Asked& asked) {
   const auto small = [](std::uint64_t number) { return static_cast<std::uint8_t>(number); };
   explore::ExploreOptions out;
   out.model.servers = asked.servers;
-  out.model.budget = {small(asked.kills),  small(asked.power_losses), small(asked.proposals),
-                      small(asked.losses), small(asked.duplicates),   small(asked.delays)};
+  out.model.budget = {small(asked.kills),   small(asked.power_losses), small(asked.proposals),
+                      small(asked.losses),  small(asked.duplicates),   small(asked.delays),
+                      small(asked.changes), small(asked.snapshots),    small(asked.transfers),
+                      small(asked.reads)};
   out.model.max_append_entries = asked.batch;
   out.depth = static_cast<unsigned>(asked.depth);
   out.max_states = asked.states;
@@ -84,11 +99,22 @@ int explore(const Invocation& invocation) {
     return exit_held;
   }
   if (!others->empty()) return refuse("explore", fmt::format("unexpected argument \"{}\"", others->front()));
-  const explore::ExploreOptions search = options_of(asked);
-  const explore::Explored explored = explore::explore(search, [](const explore::Explored& round) {
-    fmt::print("  {} choices: {} states\n", round.depth, round.states);
-    std::fflush(stdout);
-  });
+  explore::ExploreOptions search = options_of(asked);
+  explore::Explored explored;
+  for (std::uint64_t done = 0;
+       done < std::max<std::uint64_t>(1, asked.histories) && explored.end == explore::Explored::End::complete; ++done) {
+    if (asked.histories > 0) search.model.history = asked.seed + done;
+    const explore::Explored before =
+        std::exchange(explored, explore::explore(search, [&](const explore::Explored& round) {
+                        if (asked.histories == 0) fmt::print("  {} choices: {} states\n", round.depth, round.states);
+                        std::fflush(stdout);
+                      }));
+    for (const auto count : {&explore::Explored::states, &explore::Explored::transitions,
+                             &explore::Explored::equal_states, &explore::Explored::commuting})
+      explored.*count += before.*count;
+    explored.seconds += before.seconds;
+    explored.longest = std::max(explored.longest, before.longest);
+  }
   switch (explored.end) {
     case explore::Explored::End::complete:
       fmt::print("explore: HELD on every path of at most {} choices\n", explored.depth);
