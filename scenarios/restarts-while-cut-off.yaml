@@ -14,6 +14,7 @@ timeline:
   - {at: 60s..75s, crash: client-1, for: 100ms..20s}
   - {at: 40s, partition: client-2 | rest, for: 15s}
   - {at: 42s..52s, crash: client-2, for: 100ms..2s}
+  - {at: 90s, partition: client-2 | rest, for: 30s}
   - {at: 40s, crash: client-3, for: 20s..30s}
   - {at: 100s, partition: client-3 | rest, for: 30s}
 until: 140s

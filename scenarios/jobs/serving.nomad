@@ -61,7 +61,7 @@ job "front" {
 
       template {
         destination = "local/peers"
-        data        = "peers: {{ range nomadService \"web-all|serving\" }}{{ .AllocID }} {{ end }}"
+        data        = "peers: {{ range nomadService \"web|serving\" }}{{ .AllocID }} {{ end }}"
         change_mode = "noop"
         wait {
           min = "500ms"

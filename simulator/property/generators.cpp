@@ -155,6 +155,14 @@ rc::Gen<GossipOperation> gossip_operation(std::size_t members) {
   return rc::gen::weightedOneOf<GossipOperation>({
       {6, rc::gen::map(time(20'000), [](core::Duration time) { return GossipOperation(PassTime{time}); })},
       {2, of_member<StartMember>(members)},
+      {1, rc::gen::map(rc::gen::pair(below(members), below(3)),
+                       [](const std::pair<std::size_t, std::size_t>& drawn) {
+                         return GossipOperation(StartMember{drawn.first, static_cast<StartMember::How>(drawn.second)});
+                       })},
+      {1, rc::gen::map(rc::gen::pair(below(members), below(members)),
+                       [](const std::pair<std::size_t, std::size_t>& ends) {
+                         return GossipOperation(SplitPool{1U << ends.first | 1U << ends.second, true});
+                       })},
       {2, of_member<KillMember>(members)},
       {1, of_member<LeaveMember>(members)},
       {1, rc::gen::map(rc::gen::pair(below(members), below(members)),

@@ -22,7 +22,9 @@ class GossipInvariants {
   void observe(const std::string& observer, core::Instant now, const core::gossip::Effect& effect);
   /// Something was done to the member, so that others may well take it for failed for a while.
   void disturbed(const std::string& member, core::Instant now) { disturbed_[member] = now; }
-  /// While datagrams are lost, by chance all that would have saved somebody are among them now and then.
+  /// All members have met, and none is suspected.
+  void calmed() { disturbed_.clear(); }
+  /// While probes can fail on every path, any member may be declared failed.
   void losing(double share) { lossy_ = share > 0; }
   /// The member hears nobody for a while that is too short to condemn others in, in a pool that is well and large
   /// enough for it to wait for a second opinion (Lifeguard): `disturbed` for others, but no excuse for itself.

@@ -20,9 +20,11 @@ class GossipMix {
     if (source.chance(0.3)) max_pause_ = std::chrono::minutes(4);
     has_favourite_ = source.chance(0.5);
     favourite_ = source.below(members);
+    for (const Kind kind : {Kind::cut, Kind::restart})
+      if (source.chance(0.3)) kinds_.push_back(kind);
   }
 
-  /// Appends a pause and one operation.
+  /// Appends a pause and one operation, or the few that make a restart.
   template <class Source>
   void add_step(Source& source, GossipOperations& out) const {
     out.push_back(PassTime{source.between(std::chrono::milliseconds(100), max_pause_)});
@@ -30,6 +32,14 @@ class GossipMix {
     const std::size_t drawn = source.below(members_);
     const std::size_t member = has_favourite_ && source.chance(0.8) ? favourite_ : drawn;
     if (kind == Kind::start) out.push_back(StartMember{member});
+    if (kind == Kind::restart) {
+      out.push_back(KillMember{member});
+      out.push_back(PassTime{source.between(std::chrono::milliseconds(100), std::chrono::seconds(120))});
+      if (source.chance(0.3)) out.push_back(KillMember{source.below(members_)});
+      out.push_back(
+          StartMember{member, source.chance(0.5) ? StartMember::How::alone : StartMember::How::from_snapshot});
+    }
+    if (kind == Kind::cut) out.push_back(SplitPool{1U << member | 1U << source.below(members_), true});
     if (kind == Kind::heal) out.push_back(HealPool{});
     if (kind == Kind::kill) out.push_back(KillMember{member});
     if (kind == Kind::leave) out.push_back(LeaveMember{member});
@@ -41,7 +51,7 @@ class GossipMix {
   }
 
  private:
-  enum class Kind { start, heal, kill, leave, force_leave, split, lose, stall };
+  enum class Kind { start, heal, kill, leave, force_leave, split, lose, stall, cut, restart };
 
   std::size_t members_;
   std::vector<Kind> kinds_{Kind::start};

@@ -14,6 +14,8 @@ using namespace std::chrono_literals;
 
 namespace {
 
+constexpr const char* ways_to_start[] = {" starts and joins", " starts from its snapshot", " starts alone"};
+
 struct GossipText {
   std::size_t members;
   std::string name(std::size_t member) const { return GossipPool::name(member % members); }
@@ -27,7 +29,9 @@ struct GossipText {
   }
 
   std::string operator()(const PassTime& pass) const { return ms(pass.time) + " ms pass"; }
-  std::string operator()(const StartMember& start) const { return name(start.member) + " starts and joins"; }
+  std::string operator()(const StartMember& start) const {
+    return name(start.member) + ways_to_start[static_cast<std::size_t>(start.how)];
+  }
   std::string operator()(const KillMember& kill) const { return name(kill.member) + " is killed"; }
   std::string operator()(const LeaveMember& leave) const { return name(leave.member) + " leaves"; }
   std::string operator()(const ForceLeaveMember& leave) const {
@@ -37,6 +41,7 @@ struct GossipText {
     std::string one;
     for (std::size_t i = 0; i < members; ++i)
       if (split.side >> i & 1) one += name(i);
+    if (split.only_a_link) return "the link is cut: " + one;
     return fmt::format("the pool splits: {} | the others", one.empty() ? "nobody" : one);
   }
   std::string operator()(const HealPool&) const { return "the network heals"; }
@@ -97,7 +102,8 @@ class Words {
 std::optional<GossipOperation> read_of_member(Words& words) {
   const auto member = words.member();
   if (!member) return std::nullopt;
-  if (words.skip(" starts and joins")) return StartMember{*member};
+  for (std::size_t how = 0; how < std::size(ways_to_start); ++how)
+    if (words.skip(ways_to_start[how])) return StartMember{*member, static_cast<StartMember::How>(how)};
   if (words.skip(" is killed")) return KillMember{*member};
   if (words.skip(" leaves")) return LeaveMember{*member};
   if (words.skip(" is told to force ")) {
@@ -111,11 +117,10 @@ std::optional<GossipOperation> read_of_member(Words& words) {
 
 std::optional<GossipOperation> read(Words& words) {
   if (words.skip("the network heals")) return HealPool{};
-  if (words.skip("the pool splits: ")) {
-    SplitPool split;
+  if (SplitPool split{0, words.skip("the link is cut: ")}; split.only_a_link || words.skip("the pool splits: ")) {
     if (!words.skip("nobody"))
       while (const auto member = words.member()) split.side |= std::uint64_t{1} << *member;
-    return words.skip(" | the others") ? std::optional(split) : std::nullopt;
+    return split.only_a_link || words.skip(" | the others") ? std::optional(split) : std::nullopt;
   }
   Words rest = words;
   if (const auto percent = rest.number(); percent && *percent <= 100 && rest.skip("% of datagrams are lost")) {

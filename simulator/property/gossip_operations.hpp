@@ -19,9 +19,11 @@ namespace simulator::property {
 struct PassTime {
   core::Duration time{};
 };
-/// The member starts with nothing remembered, and joins another that is up.
 struct StartMember {
+  /// It joins another that is up; it finds its peers in its snapshot; it knows nobody, and waits to be found.
+  enum class How : std::uint8_t { joining, from_snapshot, alone };
   std::size_t member = 0;
+  How how = How::joining;
 };
 /// kill -9.
 struct KillMember {
@@ -39,6 +41,7 @@ struct ForceLeaveMember {
 /// Members whose bit is set hear each other, and the others hear each other.
 struct SplitPool {
   std::uint64_t side = 0;
+  bool only_a_link = false;  // two bits are set, and only these two members do not hear each other
 };
 struct HealPool {};
 /// The share of datagrams that is lost from now on, in percent.

@@ -24,7 +24,15 @@ std::string text_of_news(const Effect& effect) {
 }  // namespace
 
 void GossipPool::start(std::size_t i) {
+  snapshots_.erase(i);
+  boot(i);
+}
+
+void GossipPool::boot(std::size_t i) {
+  alone_.erase(i);
   Config config;
+  config.keep_snapshot = true;
+  config.snapshot = snapshots_[i];
   config.name = name(i);
   config.advertise = address(i);
   config.profile = profile_;
@@ -55,7 +63,7 @@ bool GossipPool::reachable(std::size_t a, std::size_t b) const {
     const auto found = groups_.find(i);
     return found == groups_.end() ? 0 : found->second;
   };
-  return group(a) == group(b);
+  return group(a) == group(b) && (cut_link_ == 0 || a == b || cut_link_ != (1U << a | 1U << b));
 }
 
 Instant GossipPool::stalled_until(std::size_t i) const {
@@ -117,6 +125,10 @@ void GossipPool::carry(std::size_t from, const std::vector<Effect>& effects) {
       const End far = peer->second;
       peers_.erase(peer);
       if (reachable(from, far.first)) schedule(far.first, StreamClosed{far.second}, held + links.latency);
+    } else if (const auto* appended = std::get_if<SnapshotAppended>(&effect)) {
+      snapshots_[from] += appended->bytes;
+    } else if (const auto* replaced = std::get_if<SnapshotReplaced>(&effect)) {
+      snapshots_[from] = replaced->bytes;
     } else if (std::holds_alternative<JoinFinished>(effect)) {
       ++joins_finished;
     } else if (std::holds_alternative<Left>(effect)) {
@@ -183,21 +195,66 @@ GossipPool GossipPool::of(std::size_t members, Draws draws) {
   for (std::size_t i = 0; i < members; ++i) pool.start(i);
   for (std::size_t i = 1; i < members; ++i) pool.join(i, 0);
   pool.run_for(5s);
+  if (pool.all_see_the_truth()) pool.invariants_.calmed();
   return pool;
 }
 
 void GossipPool::apply(const GossipOperation& operation) {
   driven_ = true;
   if (members_ever_ == 0 || invariants_.broken()) return;
-  if (!std::holds_alternative<PassTime>(operation)) leaving_in_order_.clear();
+  if (const auto* pass = std::get_if<PassTime>(&operation)) return act(*pass);
+  leaving_in_order_.clear();
+  agree_by_ = Instant::never();
   std::visit([this](const auto& what) { act(what); }, operation);
+  const auto* const split = std::get_if<SplitPool>(&operation);
+  if (!std::holds_alternative<LoseDatagrams>(operation) && (split == nullptr || !split->only_a_link))
+    calm_from_ = now + grace;
+  note_paths();
+}
+
+bool GossipPool::has_stalled_lately() const {
+  return std::ranges::any_of(stalled_, [&](const auto& one) { return one.second + grace > now; });
+}
+
+bool GossipPool::is_whole() const {
+  return groups_.empty() && cut_link_ == 0 &&
+         std::ranges::none_of(stalled_, [&](const auto& one) { return one.second > now; });
+}
+
+// A probe also goes over TCP, which survives loss, and through helpers, which avoid a cut link. Only both together, or
+// a lack of helpers, excuse a false failure.
+void GossipPool::note_paths() {
+  const bool lacks =
+      cut_link_ != 0 && (links.loss > 0 || members_.size() < 3 || now < calm_from_ || !all_see_the_truth());
+  if (std::exchange(lacks_paths_, lacks) || lacks) disturb_all();
+  invariants_.losing(lacks ? 1 : 0);
+}
+
+// Each member probes each other within two rounds (SWIM 4.3), and then waits for the longest suspicion, which grows for
+// a member that has come back before. Lifeguard stretches probes after losses.
+void GossipPool::expect_agreement(std::size_t changed) {
+  if (now < calm_from_ || !groups_.empty() || lacks_paths_ || (cut_link_ != 0 && members_.size() < 4) ||
+      !all_see_the_truth())
+    return;
+  const int probes = 2 * static_cast<int>(members_ever_) * (links.loss > 0 ? profile_.awareness_max : 2);
+  agree_by_ = now + profile_.probe_interval *
+                        (probes + profile_.suspicion_mult * profile_.suspicion_max_timeout_mult * lives_[changed]);
 }
 
 void GossipPool::apply(const GossipOperations& operations) {
   for (const GossipOperation& operation : operations) apply(operation);
 }
 
-void GossipPool::act(const PassTime& pass) { run_for(pass.time); }
+void GossipPool::act(const PassTime& pass) {
+  const Instant end = now + pass.time;
+  while (agree_by_ != Instant::never() && now < end && !broken()) {
+    run_for(std::min<Duration>(1s, end - now));
+    if (judged(all_see_the_truth(), "VIEW")) agree_by_ = Instant::never();
+    if (now >= agree_by_)
+      invariants_.fell("VIEW", "a failure is not detected within the time that SWIM promises:\n" + views());
+  }
+  run_for(end - now);
+}
 
 std::optional<std::size_t> GossipPool::another_up(std::size_t than) const {
   for (const auto& [i, member] : members_)
@@ -208,18 +265,32 @@ std::optional<std::size_t> GossipPool::another_up(std::size_t than) const {
 void GossipPool::act(const StartMember& started) {
   const std::size_t i = started.member % members_ever_;
   if (members_.contains(i)) return;
-  start(i);
-  if (const auto other = another_up(i)) join(i, *other);
+  if (started.how != StartMember::How::from_snapshot) snapshots_.erase(i);
+  const std::string written = '\n' + snapshots_[i];
+  const bool knows_a_peer = !written.contains("\nleave") && std::ranges::any_of(members_, [&](const auto& one) {
+    const std::size_t last = written.rfind("alive: " + name(one.first));
+    return last != std::string::npos && written[last - 1] == '\n' &&
+           one.second->members().find(name(one.first))->status == MemberStatus::alive;
+  });
+  boot(i);
+  if (started.how == StartMember::How::alone) alone_.insert(i);
+  if (const auto other = another_up(i); other && started.how == StartMember::How::joining) join(i, *other);
+  if (!knows_a_peer || !is_whole()) return;
+  run_for(500ms);
+  if (judged(seen_alive_by(i) < 2, "VIEW"))
+    invariants_.fell("VIEW", name(i) + " does not rejoin the peers in its snapshot");
 }
 
-void GossipPool::act(const KillMember& killed) { kill(killed.member % members_ever_); }
+void GossipPool::act(const KillMember& killed) {
+  expect_agreement(killed.member % members_ever_);
+  kill(killed.member % members_ever_);
+}
 
 void GossipPool::act(const LeaveMember& leave) {
   const std::size_t i = leave.member % members_ever_;
   if (!members_.contains(i)) return;
   invariants_.disturbed(name(i), now);
-  const bool well = links.loss == 0 && groups_.empty() &&
-                    std::none_of(stalled_.begin(), stalled_.end(), [&](const auto& one) { return one.second > now; });
+  const bool well = links.loss == 0 && is_whole();
   if (well && members_.size() > 1 && all_see_the_truth()) leaving_in_order_.insert(i);
   tell(i, LeaveRequested{});
   end_those_that_left();
@@ -237,23 +308,28 @@ void GossipPool::act(const ForceLeaveMember& leave) {
 
 void GossipPool::disturb_all() {
   for (std::size_t i = 0; i < members_ever_; ++i) invariants_.disturbed(name(i), now);
+  calm_from_ = now + grace;
 }
 
 void GossipPool::act(const SplitPool& split) {
+  if (split.only_a_link) {
+    cut_link_ = split.side;
+    return;
+  }
   disturb_all();
   groups_.clear();
   for (std::size_t i = 0; i < members_ever_; ++i) groups_[i] = split.side >> i & 1 ? 1 : 0;
 }
 
 void GossipPool::act(const HealPool&) {
-  disturb_all();
+  if (!groups_.empty()) disturb_all();
+  cut_link_ = 0;
   groups_.clear();
 }
 
 void GossipPool::act(const LoseDatagrams& lose) {
-  disturb_all();
+  if (has_stalled_lately()) disturb_all();  // refutations may be lost
   links.loss = static_cast<double>(lose.percent % 101) / 100;
-  invariants_.losing(links.loss);
 }
 
 void GossipPool::act(const StallMember& stall) {
@@ -261,10 +337,10 @@ void GossipPool::act(const StallMember& stall) {
   if (!members_.contains(i)) return;
   // A suspicion with one confirmation takes 11 s in a small pool of Profile::lan(), and one with none more than twice
   // that; but with fewer than two to confirm it takes only 4 s.
-  if (stall.time <= 10s && seen_alive_by(i) >= 5)
+  if (stall.time <= 10s && seen_alive_by(i) >= 5 && links.loss == 0 && !has_stalled_lately())
     invariants_.stalled(name(i), now);
   else
-    invariants_.disturbed(name(i), now);
+    disturb_all();  // it may condemn any other, and the rest believe it
   stalled_[i] = std::max(stalled_until(i), now + stall.time);
 }
 
@@ -302,6 +378,8 @@ bool GossipPool::knows_all(std::size_t i) const {
 }
 
 std::string GossipPool::settle() {
+  if (agree_by_ != Instant::never()) act(PassTime{agree_by_ - now});
+  cut_link_ = 0;
   links.loss = 0;
   invariants_.losing(0);
   links.duplicates = 0;
@@ -312,7 +390,11 @@ std::string GossipPool::settle() {
   run_for(20s);
   // As agents do that have retry_join: one that was started in the wrong moment knows nobody yet, and nobody looks for
   // one that is held to have left. Those that hold each other for failed have to find each other by themselves.
-  for (std::size_t i = 0; i < members_ever_; ++i)
+  const bool all_are_sought = members_.size() == members_ever_ && alone_.size() == 1 && members_ever_ > 2 &&
+                              std::ranges::all_of(members_, [&](const auto& one) {
+                                return alone_.contains(one.first) || knows_all(one.first);
+                              });
+  for (std::size_t i = 0; i < members_ever_ && !all_are_sought; ++i)
     if (const auto other = another_up(i); other && members_.contains(i) && !knows_all(i)) join(i, *other);
   for (int second = 0; second < 600 && !all_see_the_truth() && !invariants_.broken(); ++second) run_for(1s);
   if (!all_see_the_truth())

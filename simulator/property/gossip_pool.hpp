@@ -104,6 +104,11 @@ class GossipPool {
   void end_those_that_left();
   void check_departures();
   void check_silence();
+  void boot(std::size_t i);
+  bool is_whole() const;
+  bool has_stalled_lately() const;
+  void note_paths();
+  void expect_agreement(std::size_t changed);
 
   /// Longer than any suspicion lasts in Profile::lan() with as many members as tests have.
   static constexpr core::Duration grace = std::chrono::minutes(3);
@@ -117,7 +122,13 @@ class GossipPool {
   std::map<std::size_t, core::gossip::Gossip*> members_;
   std::map<std::size_t, int> lives_;
   std::map<std::size_t, int> groups_;
-  std::map<std::size_t, core::Instant> stalled_;  // until then
+  std::uint64_t cut_link_ = 0;  // the bits of its ends
+  bool lacks_paths_ = false;    // probes across that link may find no helper
+  std::map<std::size_t, std::string> snapshots_;
+  std::set<std::size_t> alone_;                      // they were started to be found
+  core::Instant calm_from_;                          // earlier operations have no more effects by then
+  core::Instant agree_by_ = core::Instant::never();  // after a single change in a calm pool
+  std::map<std::size_t, core::Instant> stalled_;     // until then
   std::set<std::size_t> leaving_in_order_;  // all saw each other when they began, and nothing else has happened since
   std::set<std::size_t> left_in_order_;
   std::map<std::pair<core::Instant, std::uint64_t>, Arrival> queue_;

@@ -101,12 +101,15 @@ void RaftInvariants::check_disk(std::size_t server, const RaftDisk& disk) {
 void RaftInvariants::check_read(std::size_t server, const ReadReady& read) {
   const auto asked = reads_.find(read.id);
   if (asked == reads_.end()) return fell("LIN", servers_[server] + " answers a read that is not pending");
-  if (read.index < asked->second)
+  if (judged(read.index < asked->second, "LIN"))
     fell("LIN", fmt::format("{} answers a read at index {}, but index {} was committed before the read",
                             servers_[server], read.index.value, asked->second.value));
   reads_.erase(asked);
 }
 
-void RaftInvariants::append_memory(std::string& out) const { out += std::to_string(safety_.memory()); }
+void RaftInvariants::append_memory(std::string& out) const {
+  out += std::to_string(safety_.memory());
+  for (const auto& [id, committed] : reads_) out += fmt::format(" {}@{}", id.value, committed.value);
+}
 
 }  // namespace simulator::property

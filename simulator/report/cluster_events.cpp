@@ -100,6 +100,7 @@ class ClusterEventReader::Reading {
   void operator()(const state::UpdateNodeStatus& command) {
     const auto node = after_.node(command.node_id);
     if (!node || command.status != model::NodeStatus::down) return;
+    if (after_.node_count() > max_clients_told_singly) return add(Kind::node_down, {}, node->name);
     std::size_t live = 0;
     after_.allocs_of_node(node->id, [&](const state::Ref<model::Allocation>& alloc) {
       live += alloc->terminal() ? 0 : 1;
@@ -342,6 +343,8 @@ std::string sum_text(ClusterEvent::Kind kind, std::uint64_t count, const std::st
       return allocations + " became healthy";
     case Kind::unhealthy:
       return allocations + " became unhealthy" + why;
+    case Kind::node_down:
+      return text + (count == 1 ? " is down" : " are down");
     case Kind::drain_started:
       return fmt::format("drain of {} started", text);
     case Kind::drain_complete:

@@ -17,6 +17,9 @@
 
 namespace simulator::report {
 
+/// With more clients, the story sums up those that go down.
+inline constexpr std::size_t max_clients_told_singly = 20;
+
 struct ClusterEvent {
   enum class Kind : std::uint8_t {
     // For these kinds, `text` is the full message without the job name.
@@ -44,6 +47,7 @@ struct ClusterEvent {
     drain_started,
     drain_complete,
     drain_cancelled,
+    node_down,  // only in a large cluster, and only without a job
   };
   Kind kind = Kind::node;
   std::size_t region = 0;

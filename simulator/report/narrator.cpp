@@ -42,7 +42,9 @@ void EventDigest::add(io_sim::TrueTime at, const std::string& job, const Cluster
       waiting_.erase(started);
     }
   }
-  if (event.adds_up() || event.is_of_drain()) {
+  // While nodes keep going down, a job recovers again and again.
+  const bool recurs = event.kind == EventKind::all_running && waiting_.contains({"", EventKind::node_down});
+  if (event.adds_up() || event.is_of_drain() || recurs) {
     const Topic topic{job, is_of_plan(event.kind) ? EventKind::placed : event.kind};
     Sum& sum = waiting_.try_emplace(topic, Sum{.since = at}).first->second;
     sum.counts[event.kind] += event.count;
@@ -88,7 +90,7 @@ void EventDigest::tell_sum(io_sim::TrueTime at, const Topic& topic, const Sum& s
   const auto& [job, kind] = topic;
   std::string text;
   if (job.empty())
-    text = sum_text(kind, 1, list_text(sum.texts));
+    text = sum_text(kind, sum.texts.size(), list_text(sum.texts));
   else if (kind == EventKind::placed)
     text = fmt::format("job {}: {}", job, plan_text(sum.counts));
   else

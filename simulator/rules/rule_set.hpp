@@ -13,7 +13,7 @@ namespace simulator::checkers {
 
 class RuleSet {
  public:
-  /// `name` must outlive this object.
+  /// `name` must be a string literal.
   void add(std::string_view name, std::unique_ptr<Rule> rule) {
     for (auto& list : subscribers_) list.push_back({name, rule.get()});
     rules_.push_back(std::move(rule));
@@ -24,6 +24,7 @@ class RuleSet {
   void visit(Hook hook, const Call& call) {
     auto& list = subscribers_[static_cast<std::size_t>(hook)];
     for (auto one = list.begin(); one != list.end();) {
+      const Judging judging(one->name.data());
       call(one->name, *one->rule);
       one = one->rule->ignores(hook) ? list.erase(one) : one + 1;
     }

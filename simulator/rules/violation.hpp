@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/base/time.hpp"
+#include "simulator/rules/judging.hpp"
 
 namespace simulator::checkers {
 

@@ -120,6 +120,7 @@ class Run {
   RunResult carry_out() {
     RunResult result;
     const auto began = std::chrono::steady_clock::now();
+    Judging::take();
     watch_world(result);
     if (api_users_ && !api_users_->has_acls())
       result.error =
@@ -145,6 +146,7 @@ class Run {
       result.verdict = Verdict::fell;
     else if (stopped_)
       result.verdict = Verdict::stopped;
+    result.judgements = Judging::take();
     result.seed = options_.seed;
     result.lineage = lineage_of(options_);
     if (until_ < scenario_.until) result.until = until_;

@@ -101,6 +101,9 @@ struct RunResult {
   std::optional<Future> future{};
   std::optional<core::Duration> until{};  // set if it was before the scenario's
 
+  Judgements judgements{};
+  std::map<std::string, std::uint64_t> situations{};  // a small world's coverage
+
   /// No invariant failed, but a job was never placed, and the scenario did not expect that.
   bool unproven() const { return placements.unproven(); }
 };

@@ -83,7 +83,15 @@ std::expected<Selector, SelectorError> parse_one(std::string_view text, std::siz
   // Alone, each of these words is a name.
   const bool article = words.size() > 1 && (words[0].text == "the" || words[0].text == "a" || words[0].text == "one");
   if (article) ++at;
-  if (const auto count = parse_count(words[at].text)) {
+  if (words[at].text.ends_with('%')) {
+    const auto share = parse_share(words[at].text);
+    if (!share) return wrong(words[at]);
+    out.share = *share;
+    random = true;
+    ++at;
+    for (const char* const filler : {"of", "the"})
+      if (at < words.size() && words[at].text == filler) ++at;
+  } else if (const auto count = parse_count(words[at].text)) {
     out.count = *count;
     random = true;
     ++at;

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <expected>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -35,6 +36,7 @@ struct Selector {
   std::size_t offset = 0;     // of its name in the text it was parsed from
   std::size_t in_offset = 0;  // of `in`
   Place place;
+  std::optional<Share> share{};  // of the random ones, in place of `count`
 };
 /// One side of a partition, or the target of an action: everyone that any of the parts means.
 using Selectors = std::vector<Selector>;
@@ -64,7 +66,8 @@ bool is_word_of_selectors(std::string_view word);
 std::expected<Selectors, SelectorError> parse_selectors(std::string_view text);
 std::expected<Sides, SelectorError> parse_sides(std::string_view text);
 inline constexpr const char* selectors_wanted =
-    "leader, a node or set name, [N] random server(s), client(s) or follower(s), a minority of servers, servers, "
+    "leader, a node or set name, [N] random server(s), client(s) or follower(s), N% of them, a minority of servers, "
+    "servers, "
     "clients, followers, spares, down, rest or it, each optionally with \"in NAME\", joined by +";
 inline constexpr const char* sides_wanted =
     "sides such as \"leader + 1 random server | rest\", \"leader -> rest\" for one way, \"ring of servers\", \"bridge "

@@ -33,7 +33,8 @@ class Codec {
   void field(Hunted& v) { (*this)(v.tallies, v.groups, v.error); }
   void field(Tally& v) {
     (*this)(v.scenario, v.held, v.unproven, v.fell, v.not_deterministic, v.run_seconds, v.virtual_seconds,
-            v.node_seconds, v.events, v.reached, v.totals, v.totals_until, v.placements.placed, v.placements.missing);
+            v.node_seconds, v.events, v.reached, v.totals, v.totals_until, v.placements.placed, v.placements.missing,
+            v.judgements, v.features);
   }
   void field(Group& v) { (*this)(v.count, v.first.round, v.first.difference, v.first.result); }
   void field(RunResult& v) {

@@ -8,12 +8,14 @@
 #include <thread>
 
 #include <fmt/format.h>
+#include <bit>
 
 #include "simulator/run/difference.hpp"
 #include "simulator/run/seed.hpp"
 #include "simulator/search/child.hpp"
 #include "simulator/search/codec.hpp"
 #include "simulator/search/points.hpp"
+#include "simulator/search/subject.hpp"
 
 namespace simulator::search {
 namespace {
@@ -79,7 +81,9 @@ class Hunt {
       const RunOptions options =
           Seed{round->lineage}.applied_to({.deadline = deadline_, .give_up = options_.interrupted});
       if (options_.branching.futures == 0) {
-        finish(*round, run_once(scenario, options));
+        const worlds::SmallWorld* const world = small_world_of(scenario);
+        finish(*round,
+               world != nullptr ? Subject(*world, world->default_steps).run(options) : run_once(scenario, options));
         continue;
       }
       std::vector<RunResult> results = branch_in_child(*round, options);
@@ -197,6 +201,10 @@ class Hunt {
       tally.reached[name] += times > 0 ? 1 : 0;
       tally.totals[name] += times;
     }
+    for (const auto& [name, times] : result.judgements) tally.judgements[name] += times;
+    for (const Points* counts : {&points, &result.judgements})
+      for (const auto& [name, times] : *counts)
+        if (times > 0) tally.features.insert(fmt::format("{}/{}", name, std::bit_width(times)));
     if (Course& course = courses_[round.scenario]; round.number >= course.first_round && !result.future)
       course.ended.emplace(round.number, Course::Ended{round.lineage, std::move(points)});
     std::optional<Failure> first;
@@ -244,6 +252,8 @@ void Tally::add(const Tally& other, std::uint64_t first_round) {
   for (const auto& [name, count] : other.reached) reached[name] += count;
   for (const auto& [name, count] : other.totals) totals[name] += count;
   for (const auto& [name, count] : other.totals_until) totals_until[name] += count;
+  for (const auto& [name, count] : other.judgements) judgements[name] += count;
+  features.insert(other.features.begin(), other.features.end());
   placements.add(other.placements, first_round);
 }
 

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,8 @@ struct Tally {
   Points totals;
   Points totals_until;  // before the scenario's `until`; only points that were reached
   checkers::PlacementTally placements;
+  Judgements judgements{};
+  std::set<std::string> features{};  // each point, rule and excuse, with the magnitude of its count in some run
   std::uint64_t runs() const { return held + unproven + fell + not_deterministic; }
   /// Adds other runs of the same scenario, whose round 0 is `first_round` here.
   void add(const Tally& other, std::uint64_t first_round);

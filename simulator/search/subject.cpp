@@ -18,16 +18,25 @@ const worlds::SmallWorld* find_small_world(std::string_view name) {
   return nullptr;
 }
 
+const worlds::SmallWorld* small_world_of(const Scenario& scenario) {
+  return scenario.files.empty() && scenario.name == scenario.file ? find_small_world(scenario.file) : nullptr;
+}
+
 RunResult Subject::run(const RunOptions& options) const {
   if (world == nullptr) return run_once(scenario, options);
   auto choices = options.script != nullptr ? io_sim::Choices(*options.script) : io_sim::Choices(options.seed);
   if (options.record) choices.record();
+  Judging::take();
+  const auto began = std::chrono::steady_clock::now();
   const worlds::Outcome outcome =
       world->play(choices, max_steps, options.story != nullptr ? worlds::Detail::everything : worlds::Detail::nothing);
   if (options.story != nullptr) std::fputs(outcome.story.c_str(), options.story);
   RunResult result;
   result.verdict = outcome.violation ? Verdict::fell : Verdict::held;
   if (outcome.violation) result.violations = {*outcome.violation};
+  result.judgements = Judging::take();
+  result.situations = outcome.situations;
+  result.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
   result.seed = options.seed;
   result.lineage = {options.seed};
   result.trace_hash = outcome.hash;

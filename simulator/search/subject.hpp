@@ -12,10 +12,13 @@ namespace simulator::search {
 /// Returns null if no small world has this name.
 const worlds::SmallWorld* find_small_world(std::string_view name);
 
+/// Campaigns take a small world as a scenario that has only a name. Returns null for any other scenario.
+const worlds::SmallWorld* small_world_of(const Scenario& scenario);
+
 struct Subject {
   Subject(Scenario whole) : scenario(std::move(whole)) {}
   Subject(const worlds::SmallWorld& small, std::size_t steps) : world(&small), max_steps(steps) {
-    scenario.name = small.name;
+    scenario.name = scenario.file = small.name;
   }
 
   /// A small world uses only the options `seed`, `script`, `record` and `story`.

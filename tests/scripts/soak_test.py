@@ -53,8 +53,8 @@ class SoakTest(checkout.TestCase):
         self.write("tests/other_test.cpp", "RC_GTEST_PROP(Other, Holds, ()) {}\n")
         self.assertIn("Other.Holds FAILED", self.run_here("scripts/soak", "1s", code=1))
 
-    def test_scenarios_that_fail_or_do_not_reach_what_they_require(self) -> None:
-        for simulator, soak in (("exit 1", 1), ("exit 3", 1), ("exit 4", 3), ("echo NOT RUN ring", 3)):
+    def test_a_hunt_that_fails_or_is_unproven(self) -> None:
+        for simulator, soak in (("exit 1", 1), ("exit 3", 1), ("exit 4", 3)):
             self.program("build/release/bin/nomad-sim", simulator)
             self.soak("--only", "scenarios", code=soak)
 

@@ -1,4 +1,4 @@
-nomad_test(tests_simulator simulator LINK simulator simulator_load)
+nomad_test(tests_simulator simulator LINK simulator simulator_load simulator_quick)
 add_dependencies(tests_simulator nomad-sim)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)

@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include "simulator/drive/expect/measure.hpp"
+#include "simulator/rules/judging.hpp"
+#include "simulator/worlds/cluster/serving.hpp"
 
 namespace simulator {
 namespace {
@@ -140,8 +142,15 @@ void Expectations::look_at(const Expectation& expectation, Progress& progress) {
 }
 
 std::optional<std::uint64_t> Expectations::value_of(const Quantity& quantity) const {
-  if (const auto value = measure(quantity, cluster_)) return value;
-  return looks_ ? measure_on_hosts(quantity, cluster_, known_[cluster_.region(quantity.region)]) : std::nullopt;
+  if (!looks_ || (quantity.kind != Quantity::Kind::job_running && quantity.kind != Quantity::Kind::job_serving))
+    return measure(quantity, cluster_);
+  const core::state::State& known = known_[cluster_.region(quantity.region)];
+  const std::uint64_t index =
+      std::max(known.table_index(core::state::Table::allocs), known.table_index(core::state::Table::nodes));
+  Counted& last = counted_[&quantity];
+  const bool is_current = last.value && last.index == index && !may_have_changed(cluster_, last.at);
+  last = {is_current ? last.value : measure_on_hosts(quantity, cluster_, known), index, cluster_.world().now()};
+  return last.value;
 }
 
 std::optional<bool> Expectations::holds_now(const Condition& condition, const Progress& progress) const {
@@ -152,7 +161,7 @@ std::optional<bool> Expectations::holds_now(const Condition& condition, const Pr
     const auto value = counts ? std::optional(progress.counts[counter++]) : value_of(comparison.quantity);
     if (!value)
       known = false;
-    else if (!holds(comparison, *value))
+    else if (!judged(holds(comparison, *value), "EXPECT"))
       return false;
   }
   return known ? std::optional(true) : std::nullopt;

@@ -1,6 +1,7 @@
 // What a scenario expects, looked at while it runs: always, never, eventually, at the end, how often.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -53,6 +54,12 @@ class Expectations final : public io_sim::Watcher {
   std::vector<core::state::State> known_;  // by region: the newest state that a server has had
   bool looks_ = false;                     // something has to be looked at while it runs
   bool reads_logs_ = false;
+  struct Counted {
+    std::optional<std::uint64_t> value;
+    std::uint64_t index = 0;  // of the last change of an allocation or a node
+    TrueTime at;
+  };
+  mutable std::map<const Quantity*, Counted> counted_;  // on the hosts; looked up, never walked
 };
 
 }  // namespace simulator

@@ -1,5 +1,6 @@
 // Whom selectors mean just now.
 #include <algorithm>
+#include <cmath>
 
 #include "simulator/drive/faults/director.hpp"
 
@@ -34,7 +35,10 @@ void Director::choose_one(const Selector& selector, const std::set<NodeId>& take
   const auto take_all = [&](const std::vector<NodeId>& nodes) { chosen.insert(nodes.begin(), nodes.end()); };
   const auto take_some = [&](std::vector<NodeId> from, Count count) {
     std::erase_if(from, [&](NodeId node) { return chosen.contains(node); });
-    const std::uint64_t wanted = draw(rng_, count);
+    const std::uint64_t wanted =
+        selector.share ? static_cast<std::uint64_t>(
+                             std::ceil(draw(rng_, *selector.share) * static_cast<double>(from.size()) - 1e-9))
+                       : draw(rng_, count);
     rng_.sample(from, wanted);
     take_all(from);
   };

@@ -58,7 +58,8 @@ void Director::judge(const OperatorCommand& command, const Typed& typed, const C
     if (over_ && command.exit->low > 0) return;
     if (exit < command.exit->low || exit > command.exit->high)
       expectations_.fall(fmt::format("{}: {}; expected {}", scenario_.line_of(command.place), text, command.exit->low));
-  } else if (exit != 0 && !command.may_fail && !failed_command_ && !faults_excuse(typed, ended.exit)) {
+  } else if (const Judging judging("COMMAND"); !command.may_fail && judged(exit != 0) && !failed_command_ &&
+                                               !excused("a fault", faults_excuse(typed, ended.exit))) {
     failed_command_ = fmt::format("{}: {}, run on {}; no fault explains the failure", scenario_.line_of(command.place),
                                   text, cluster_.name(typed.at));
     if (command.job) *failed_command_ += advice(scenario_, *command.job, ended.output + ended.errors);

@@ -266,6 +266,7 @@ constexpr std::array blocks{
     Block{group, "Services", "service system ", 100, 4, draw_service, "health"},
     Block{group, "Spreads", "service ", 50, 8, draw_spreads, "rebalance"},
     Block{job, "Priority", "", 50, 4, draw_priority, "devices"},
+    Block{group, "Meta", "", 0, 15, draw_meta, "dense"},
 };
 
 }  // namespace

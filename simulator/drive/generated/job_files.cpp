@@ -92,8 +92,11 @@ bool allows_block(const Drawing& drawing, const Block& block) {
 }
 
 void draw_blocks(const Drawing& drawing, Block::Of of, json::object& into) {
+  // Otherwise rare blocks hardly ever meet.
+  const std::size_t least_percent = drawing.mix.has("dense") ? 30 : 0;
   for (const Block& block : job_blocks())
-    if (block.of == of && allows_block(drawing, block) && drawing.dice.chance(block.percent))
+    if (block.of == of && allows_block(drawing, block) &&
+        drawing.dice.chance(std::max<std::size_t>(block.percent, least_percent)))
       into[block.key] = block.draw(drawing);
 }
 
@@ -193,7 +196,7 @@ json::object draw_job(Dice& dice, const Mix& mix, const Nodes& nodes, const std:
                                    {"ProhibitOverlap", dice.chance(60)}};
   draw_blocks(drawing, Block::Of::job, job);
   json::array groups{draw_group(drawing, "a")};
-  if (dice.chance(15)) groups.push_back(draw_group(drawing, "b"));
+  if (dice.chance(mix.has("dense") ? 60 : 15)) groups.push_back(draw_group(drawing, "b"));
   job["TaskGroups"] = std::move(groups);
   make_consistent(job);
   return job;

@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/describe/text.hpp"
+#include "simulator/rules/judging.hpp"
 #include "simulator/rules/sound.hpp"
 #include "simulator/worlds/cluster/serving.hpp"
 
@@ -128,7 +129,7 @@ void Uptime::fail(std::string what) {
 
 void Uptime::write(NodeId agent) {
   const TrueTime due = write_due_.at(agent);
-  if (is_late(due, plan_.writes))
+  if (judged(is_late(due, plan_.writes), "UPTIME"))
     return fail(fmt::format("no write through {} has succeeded for {}", cluster_.name(agent),
                             core::describe::duration_text(plan_.writes)));
   world_.ask(agent, request("PUT", "/v1/var/uptime", fmt::format(R"({{"Items":{{"tick":"{}"}}}})", ticks_)),

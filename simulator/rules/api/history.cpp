@@ -7,6 +7,7 @@
 #include "core/base/check.hpp"
 #include "simulator/rules/api/order.hpp"
 #include "simulator/rules/api/survey.hpp"
+#include "simulator/rules/violation.hpp"
 
 namespace simulator::api_model {
 namespace {
@@ -38,7 +39,8 @@ std::optional<Finding> judge_stale_read(const Order& order, const Call& call) {
   const std::size_t last = order.last_possible(std::min(call.exchange.answered, call.exchange.opened));
   for (std::size_t step = last + 1; step-- > first;) {
     const Attempt attempt(call, order.steps[step]->rows, Attempt::Phase::check);
-    if (attempt.mismatch().empty() || order.is_uncertain(attempt)) return std::nullopt;
+    if (attempt.mismatch().empty() || excused("a write has an unknown outcome", order.is_uncertain(attempt)))
+      return std::nullopt;
   }
   return finding_of(Attempt(call, order.steps[last]->rows, Attempt::Phase::check));
 }
@@ -60,8 +62,9 @@ std::optional<Finding> judge_blocking_query(const Order& order, const Call& call
   const Duration took = exchange.answered - exchange.sent;
   if (call.succeeded() && call.index <= known && took < wait - wait / 20)
     return wrong("it returned before its wait was over, without a newer index");
-  if (exchange.calm_since > exchange.sent) return std::nullopt;
-  if (took > wait + wait / 16 + call.history.max_delay) return wrong("it was held for longer than its wait");
+  if (excused("a fault may delay the query", exchange.calm_since > exchange.sent)) return std::nullopt;
+  if (judged(took > wait + wait / 16 + call.history.max_delay, "WATCH"))
+    return wrong("it was held for longer than its wait");
   if (took <= call.history.max_delay) return std::nullopt;
   std::optional<Finding> missed;
   const std::size_t last = order.last_before(exchange.answered - call.history.max_delay);
@@ -130,6 +133,7 @@ Finding finding_of(const Attempt& attempt) {
 }
 
 Judgement judge(const History& history) {
+  const Judging judging("READS");
   for (const Exchange& exchange : history.exchanges) {
     const bool is_lost = exchange.status == 0 && exchange.answered != Instant::never();
     if (history.has_one_agent &&
@@ -150,6 +154,8 @@ Judgement judge(const History& history) {
   if (order.steps.empty()) return order.judgement;
   for (const Call& call : calls) {
     if (call.exchange.answered == Instant::never()) continue;
+    if (role_of(call) != Role::ignored)
+      judged(true, call.exchange.status == 403 ? "ACCESS" : call.exchange.method == "GET" ? "READS" : "WRITES");
     std::optional<Finding> finding;
     if (role_of(call) == Role::stale_read) finding = judge_stale_read(order, call);
     if (!finding && call.query.contains("wait") && !call.exchange.is_invalid)

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "simulator/rules/api/order.hpp"
+#include "simulator/rules/violation.hpp"
 
 namespace simulator::api_model {
 namespace {
@@ -89,7 +90,7 @@ class StreamJudge {
     if (!received_.empty() && name.index < received_.rbegin()->first.index)
       return wrong("STREAM", name, "came after a later one");
     if (!received_.emplace(name, Received{time, event}).second) return wrong("STREAM", name, "came twice");
-    if (!is_subscribed(name)) return wrong("STREAM", name, "is not part of the subscription");
+    if (!judged(is_subscribed(name), "STREAM")) return wrong("STREAM", name, "is not part of the subscription");
     for (const char* const secret :
          {"Payload.ACLToken.SecretID", "Payload.Metadata.Lock", "Payload.Metadata.Items", "Payload.Node.SecretID"})
       if (!difference(nullptr, at(event, secret)).empty())

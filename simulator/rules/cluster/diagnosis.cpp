@@ -229,7 +229,7 @@ class DiagnosisRule final : public Rule {
     if (!is_due) return std::nullopt;
     const std::string has = "has " + injected(job, "sim_defect");
     const Shown* const problem = find_problem(row, kinds, api_model::parsed(fields));
-    if (problem == nullptr) return fmt::format("{}, so it needs a problem with {}", has, fields);
+    if (judged(problem == nullptr)) return fmt::format("{}, so it needs a problem with {}", has, fields);
     const std::string cause = text_at(*problem, "CauseID");
     // An earlier fault of a node may have failed the deployment.
     for (const Shown& other : items_at(row, "Problems")) {
@@ -239,7 +239,7 @@ class DiagnosisRule final : public Rule {
     }
     const std::uint64_t counted =
         number_at(row, "Running") + number_at(row, "Starting") + number_at(row, "Failing") + number_at(row, "Unplaced");
-    if (counted != number_at(row, "Desired"))
+    if (judged(counted != number_at(row, "Desired")))
       return fmt::format("wants {} allocations, and {} are counted", number_at(row, "Desired"), counted);
     if (injected(job, "sim_shared").empty()) return std::nullopt;
     const auto& [first_job, first_cause] = shared_causes_.try_emplace(has, job.id, cause).first->second;

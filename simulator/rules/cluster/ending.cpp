@@ -88,7 +88,7 @@ class Ending {
     if (!unwell_.empty() || !scenario_.converges) return std::move(unwell_);
     for (const NodeId leader : leaders) {
       region_ = cluster_.region_of(leader);
-      if (!written[region_])
+      if (judged(!written[region_], "HEAL"))
         say("HEAL", fmt::format("no write has succeeded{} since the faults ended",
                                 alone ? "" : " in " + cluster_.regions()[region_]));
       heal(leader, *cluster_.server(leader));
@@ -138,7 +138,7 @@ class Ending {
     for (NodeId node = 0; node < cluster_.servers(); ++node) {
       if (!counts(node)) continue;
       const core::server::Server* const server = cluster_.server(node);
-      if (server->gossip() == nullptr)
+      if (judged(server->gossip() == nullptr, "VIEW"))
         return say("VIEW", fmt::format("{} is not in the gossip pool", cluster_.name(node)));
       std::map<std::string, std::string> mine;
       for (const core::gossip::Member& member : server->gossip()->members())
@@ -195,7 +195,7 @@ class Ending {
       const bool is_canary = canaries > 0 && alloc->deployment_status && alloc->deployment_status->canary;
       if (const auto* const old = alloc->job && !is_canary ? alloc->job->find_group(group.name) : nullptr)
         old_count = std::max(old_count, old->count.value_or(1));
-      if (!names.insert(alloc->name + (is_canary ? " canary" : "")).second)
+      if (judged(!names.insert(alloc->name + (is_canary ? " canary" : "")).second, "COUNT"))
         say("COUNT", fmt::format("allocation name {} is used twice", alloc->name));
       if (alloc->client_status == model::ClientStatus::running) ++running;
       return true;
@@ -219,12 +219,13 @@ class Ending {
     for (const NodeId node : cluster_.client_nodes()) {
       if (!counts_here(node)) continue;
       const core::client::Client* const client = cluster_.agent(node)->client();
+      if (now.alloc_count() > 0) judged(true, "LEFTOVER");
       for (std::string& left : leftovers(cluster_, node, now)) say("LEFTOVER", std::move(left));
       const auto& tasks = cluster_.world().host(node).tasks();
       for (const auto& [key, task] : tasks) {
         if (task.ended) continue;
         const auto alloc = now.alloc(key.alloc_id);
-        if (!alloc || alloc->terminal() || alloc->node_id != client->node().id)
+        if (judged(!alloc || alloc->terminal() || alloc->node_id != client->node().id, "ORPHAN"))
           say("ORPHAN", fmt::format("{} is running on {}, but its allocation {}", key.task, cluster_.name(node),
                                     alloc ? fmt::format("has ended: {} ({})", alloc->name, alloc->id.substr(0, 8))
                                           : "does not exist"));
@@ -318,8 +319,9 @@ class Ending {
         if (group == nullptr || group->networks.empty() || group->networks.front().mode != "bridge") continue;
         const auto found = host.networks().find(key.alloc_id);
         constexpr std::size_t plugins_of_bridge = 4;
-        if (found == host.networks().end() || !found->second.has_namespace ||
-            found->second.made.size() < plugins_of_bridge)
+        if (judged(found == host.networks().end() || !found->second.has_namespace ||
+                       found->second.made.size() < plugins_of_bridge,
+                   "NETWORK"))
           say("NETWORK",
               fmt::format("{} is running on {} with an incomplete network", alloc->name, cluster_.name(node)));
       }
@@ -336,7 +338,7 @@ class Ending {
       for (const auto& [id, entry] : there->services()) {
         const std::string alloc_id(std::string_view(id).substr(consul_prefix.size(), alloc_id_length));
         const std::string name(entry.as_object().at("Service").as_string());
-        if (!offers.take(alloc_id, name))
+        if (judged(!offers.take(alloc_id, name), "CATALOG"))
           say("CATALOG",
               fmt::format("Consul on {} lists service {} of allocation {}, which is not running on that node",
                           cluster_.name(node), name, alloc_id));
@@ -361,7 +363,7 @@ class Ending {
         const model::Task* const task = group == nullptr ? nullptr : group->find_task(key.task);
         if (task == nullptr || !task->vault || alloc->desired_status != model::DesiredStatus::run) continue;
         const auto token = host.files().find({key.alloc_id, key.task + "/secrets/vault_token"});
-        if (token == host.files().end() || !there->is_valid(token->second, cluster_.world().now()))
+        if (judged(token == host.files().end() || !there->is_valid(token->second, cluster_.world().now()), "TOKEN"))
           say("TOKEN", fmt::format("{} of {} is running on {} with a Vault token that is no longer valid", key.task,
                                    alloc->name, cluster_.name(node)));
       }

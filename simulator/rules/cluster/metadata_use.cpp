@@ -24,7 +24,7 @@ bool names_a_cloud(const NodePlan& plan) {
 std::optional<std::string> MetadataUse::at_intervals(const Round& round) {
   for (const auto& [node, count] : round.cluster.world().metadata_requests) {
     if (names_a_cloud(round.cluster.plan(node))) permitted_.insert(node);
-    if (!permitted_.contains(node))
+    if (judged(!permitted_.contains(node)))
       return fmt::format("{} sent {} requests to the metadata service, although its configuration names no cloud",
                          round.cluster.name(node), count);
   }

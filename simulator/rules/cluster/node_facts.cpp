@@ -89,7 +89,7 @@ std::optional<std::string> NodeFacts::committed(const Commit& commit) {
   if (!is_first && keeps_data_ && !cluster_.was_replaced(*client))
     return fmt::format("{} registered with a new ID although it kept its data", node.name);
   const std::string_view untrue = is_first && keeps_settings_ ? mismatched_property(node, cluster_.plan(*client)) : "";
-  if (untrue.empty()) return std::nullopt;
+  if (judged(untrue.empty())) return std::nullopt;
   return fmt::format("the registration of {} does not match its machine and configuration: wrong {}", node.name,
                      untrue);
 }

@@ -84,7 +84,7 @@ std::optional<std::string> NodeIdentities::look_at(const Round& round, Client& c
   else if (last != client.last_heartbeat)
     ++client.heartbeats;
   client.last_heartbeat = last;
-  if (client.heartbeats < enough_heartbeats) return std::nullopt;
+  if (judged(client.heartbeats < enough_heartbeats)) return std::nullopt;
   return fmt::format("{} {}, even after {} successful heartbeats", round.cluster.name(client.node),
                      client.identity ? "has an identity that is due to be renewed" : "has no identity",
                      client.heartbeats);

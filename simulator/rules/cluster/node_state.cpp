@@ -83,7 +83,7 @@ std::optional<std::string> NodeState::at_intervals(const Round& round) {
 
 std::optional<std::string> NodeState::judge(const Round& round, const Client& client,
                                             const core::state::State& state) const {
-  if (client.is == Client::Is::unknown) return std::nullopt;
+  if (excused("the client has a fault", client.is == Client::Is::unknown)) return std::nullopt;
   const core::Duration passed = std::min(round.at - client.since, round.at - led_since_);
   const bool gone = client.is == Client::Is::gone;
   if (passed <= (gone ? failover_ : patience_)) return std::nullopt;
@@ -92,14 +92,14 @@ std::optional<std::string> NodeState::judge(const Round& round, const Client& cl
     if (!is_any_down_) return std::nullopt;
     const core::agent::Agent* const agent = round.cluster.agent(client.node);
     const auto held = agent != nullptr && agent->client() != nullptr ? state.node(agent->client()->node().id) : nullptr;
-    if (held == nullptr || held->status != core::model::NodeStatus::down) return std::nullopt;
+    if (held == nullptr || judged(held->status != core::model::NodeStatus::down)) return std::nullopt;
     return fmt::format("{} has been healthy for at least {} s under one leader but is marked down", held->name,
                        seconds);
   }
   // It has no id to be found by, and may have had several, each with a disk.
   std::optional<std::string> wrong;
   state.nodes("", [&](const core::state::Ref<core::model::Node>& one) {
-    if (one->name == round.cluster.name(client.node) && one->status == core::model::NodeStatus::ready)
+    if (one->name == round.cluster.name(client.node) && judged(one->status == core::model::NodeStatus::ready))
       wrong = fmt::format("{} has been down for at least {} s but is marked ready", one->name, seconds);
     return !wrong;
   });

@@ -28,7 +28,7 @@ std::optional<std::string> Readable::saw(const Sight& sight) {
     const std::string key = state::Variables::key(*variable);
     const auto before = server.opened.find(key);
     const bool is_known = before != server.opened.end() && before->second == variable;
-    if (!is_known && !core::keyring::open_items(sight.state, *variable))
+    if (!is_known && judged(!core::keyring::open_items(sight.state, *variable)))
       wrong = fmt::format("{} cannot decrypt variable {}, which was encrypted with root key {}", sight.name,
                           variable->path, variable->key_id);
     opened.emplace(key, variable);

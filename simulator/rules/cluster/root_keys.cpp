@@ -94,7 +94,7 @@ std::optional<std::string> RootKeys::judge_change(core::WallTime now, const Keys
 std::optional<std::string> RootKeys::overdue(core::WallTime now, const core::state::State& state) const {
   int active = 0;
   for (const auto& [id, key] : keys_) {
-    if (key->state == RootKeyState::active && ++active > 1)
+    if (key->state == RootKeyState::active && judged(++active > 1))
       return fmt::format("root key {} is active at the same time as another key", id);
     if (key->state == RootKeyState::active && now > std::max(key->create_time, key->publish_time) + rotation_)
       return fmt::format("root key {} has not been rotated", id);

@@ -74,7 +74,7 @@ std::optional<std::string> Shared::at_intervals(const Round& round) {
   const auto differ = [&](const Rows& from, const Rows& in, const char* how) -> std::optional<std::string> {
     for (const auto& [name, hash] : from) {
       const auto same = in.find(name);
-      if (same != in.end() && same->second == hash) continue;
+      if (same != in.end() && judged(same->second == hash)) continue;
       return fmt::format("the {} {} {}, as seen by {}, for {} s", name, how, round.cluster.regions()[region_],
                          round.cluster.name(*here), patience.count() / 1'000'000'000);
     }

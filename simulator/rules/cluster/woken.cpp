@@ -50,7 +50,7 @@ std::optional<std::string> Woken::at_intervals(const Round& round) {
     const auto collected = collected_at_.find(eval->job_id);
     if (collected != collected_at_.end() && collected->second > eval->snapshot_index) return true;
     if (++looked_at > max_looked_at) return false;
-    if (!would_be_placed(server->state(), *eval, wall)) return true;
+    if (!judged(would_be_placed(server->state(), *eval, wall))) return true;
     const auto before = since_.find(eval->id);
     const TrueTime first = before == since_.end() ? round.at : before->second;
     since.emplace(eval->id, first);

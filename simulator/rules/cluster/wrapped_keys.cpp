@@ -36,7 +36,7 @@ std::optional<std::string> WrappedKeys::saw(const Sight& sight) {
   if (!is_judged_) return std::nullopt;
   std::optional<std::string> wrong;
   sight.state.rows<core::state::RootKeys>("", [&](const auto& key) {
-    if (!key->wrapping_key.data.empty())
+    if (judged(!key->wrapping_key.data.empty()))
       wrong = fmt::format("the state of {} holds the wrapping key of root key {}", sight.name, key->key_id);
     return !wrong;
   });

@@ -55,7 +55,7 @@ std::optional<std::string> Rate::at_intervals(const Round& round) {
     sent_[node] = {};
     const std::uint64_t datagrams = sent.datagrams / window;
     const std::uint64_t stream_sends = sent.stream_sends / window;
-    if (datagrams > (quiet_now ? max_quiet_datagrams : max_datagrams))
+    if (judged(datagrams > (quiet_now ? max_quiet_datagrams : max_datagrams)))
       wrong = fmt::format("{} sent {} datagrams a second for {} s", round.cluster.name(node), datagrams, window);
     if (stream_sends > max_stream_sends)
       wrong = fmt::format("{} wrote {} times a second to its connections for {} s", round.cluster.name(node),

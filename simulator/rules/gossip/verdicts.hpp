@@ -7,6 +7,7 @@
 #include <string>
 
 #include "core/gossip/gossip.hpp"
+#include "simulator/rules/judging.hpp"
 
 namespace simulator::gossip_rules {
 
@@ -31,7 +32,7 @@ inline std::optional<std::string> check_failure(const Belief& belief, Reachabili
   if (truth.observer_was_deaf)
     return belief.observer + " has received nothing for a short time but" + marked +
            " without waiting for confirmation";
-  if (truth.both_were_well)
+  if (judged(truth.both_were_well, "NOFALSE"))
     return belief.observer + marked + ", although they have been connected for longer than a suspicion lasts";
   return std::nullopt;
 }
@@ -46,7 +47,7 @@ inline std::optional<std::string> check_departure(const Belief& belief, Departur
   if (truth.was_seen && belief.status == core::gossip::MemberStatus::alive)
     return belief.observer + " changed the status of " + belief.member +
            " from left to alive, although it has not restarted";
-  if (truth.was_graceful && belief.status != core::gossip::MemberStatus::left)
+  if (truth.was_graceful && judged(belief.status != core::gossip::MemberStatus::left, "LEFT"))
     return belief.member + " left gracefully, but " + belief.observer + " sees it as " + to_string(belief.status);
   return std::nullopt;
 }

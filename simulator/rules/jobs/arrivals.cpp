@@ -22,7 +22,7 @@ class Arrivals final : public Promise {
   Wrong changed(const Change& change) override {
     for (const auto& [before, after] : change.nodes) {
       if (!has_not_moved(before.get())) continue;
-      if (after == nullptr && !past_.was_asked("/v1/node/" + before->id + "/purge"))
+      if (after == nullptr && !past_.is_requested("/v1/node/" + before->id + "/purge"))
         return fmt::format("node {} is removed before its machine has moved", before->name);
       if (after != nullptr && after->status != before->status &&
           after->status_description == before->status_description)
@@ -37,7 +37,7 @@ class Arrivals final : public Promise {
 
   void owed(const Moment& moment, Debts& debts) const override {
     for (const Ref<model::Node>& node : moment.nodes)
-      if (has_not_moved(node.get()) && moment.hosts.works(*node))
+      if (has_not_moved(node.get()) && judged(moment.hosts.works(*node)))
         debts.push_back(fmt::format("node {} is waited for although its client runs", node->name));
   }
 
@@ -46,7 +46,7 @@ class Arrivals final : public Promise {
     if (!may_run_in_old_cluster(state, before)) return std::nullopt;
     if (after == nullptr || after->client_status == model::ClientStatus::lost)
       return fmt::format("{} is lost before its machine has moved", title_of(before));
-    if (after->next_allocation != before.next_allocation && !after->next_allocation.empty())
+    if (after->next_allocation != before.next_allocation && judged(!after->next_allocation.empty()))
       return fmt::format("{} is replaced before its machine has moved", title_of(before));
     return std::nullopt;
   }

@@ -60,7 +60,7 @@ class Availability final : public Promise {
   static constexpr std::size_t max_asked_on_hosts = 64;
 
   bool is_moved_by_hand(const model::Allocation& alloc) const {
-    return past_.was_asked("/v1/allocation/" + alloc.id + "/stop") || past_.has_left(alloc.node_id);
+    return past_.is_requested("/v1/allocation/" + alloc.id + "/stop") || past_.has_left(alloc.node_id);
   }
 
   // An action is judged when it is decided. A migration may stop its allocation much later.
@@ -73,10 +73,9 @@ class Availability final : public Promise {
     // It had stopped serving before: its client only reports that, in the next entry.
     if (is_migrating(after) && is_stranded(change.before, after.id)) return std::nullopt;
     if (is_migrating(after)) return is_moved_by_hand(after) ? std::nullopt : std::optional(Cause::migration);
-    if (after.desired_description == "alloc not needed due to job update") return Cause::lower_count;
+    if (change.cause_of_stop(after) == StopCause::lower_count) return Cause::lower_count;
     if (incoming_of(change.before, before) != nullptr) return std::nullopt;
-    const bool is_updated =
-        after.desired_description == "alloc is being updated due to job update" || awaits_its_stop(change.after, after);
+    const bool is_updated = change.cause_of_stop(after) == StopCause::update || awaits_its_stop(change.after, after);
     return is_updated ? std::optional(Cause::update) : std::nullopt;
   }
 
@@ -126,7 +125,9 @@ class Availability final : public Promise {
         return {group.count() - (group.spec->migrate ? group.spec->migrate->max_parallel : 1), "a migration"};
       }
       case Cause::update:
-        if (!rolls(*group.job, *group.spec) || terms_.has_older_servers || is_on_trial(state, taken)) return {};
+        if (!rolls(*group.job, *group.spec) || excused("older servers", terms_.has_older_servers) ||
+            is_on_trial(state, taken))
+          return {};
         return {group.count() - group.spec->update->max_parallel, "an update"};
       case Cause::restart: {
         std::int64_t limit = 0;
@@ -137,7 +138,7 @@ class Availability final : public Promise {
                 "a rolling restart"};
       }
       case Cause::lower_count:
-        if (has_fixed_indexes(*group.job, *group.spec) || is_on_trial(state, taken) || has_duplicates(group)) return {};
+        if (has_fixed_indexes(*group.job, *group.spec)) return {};
         if (std::ranges::none_of(change.allocs, [&](const auto& one) {
               return one.before != nullptr && one.after != nullptr && one.after->server_terminal() &&
                      gives_its_room(change, *one.after);
@@ -147,13 +148,6 @@ class Availability final : public Promise {
                 "a lower count that needs room"};
     }
     return {};
-  }
-
-  // A promotion or a reconnection stops one of two allocations of an instance, with the same description.
-  static bool has_duplicates(const Group& group) {
-    std::map<std::string_view, int> live;
-    return std::ranges::any_of(group.allocs,
-                               [&](const Alloc& one) { return !one->server_terminal() && ++live[one->name] > 1; });
   }
 
   static bool serves(const Change& change, const State& state, const Group& group, const model::Allocation& alloc) {
@@ -173,7 +167,7 @@ class Availability final : public Promise {
     const bool is_in_service =
         passes_checks(alloc) ? serves(change, state, group, alloc) : counts_as_serving(state, alloc);
     if (cause == Cause::lower_count)
-      return decided.desired_description != "alloc not needed due to job update" && is_in_service;
+      return is_in_service && !(decided.server_terminal() && decided.index() >= group.count());
     // The leader orders its marks, turns and plans, so it cannot have missed one. An operator's stop can overtake them.
     const bool is_taken = is_moved_by_hand(alloc) || is_stranded(change.before, alloc.id)
                               ? is_marked(alloc)
@@ -196,7 +190,7 @@ class Availability final : public Promise {
     for (const Alloc& one : taken) {
       const Alloc then = state.alloc(one->id);
       if (!serves(change, state, group, *then) || then->desired_transition.has_restart_turn()) continue;
-      if (const Floor floor = floor_of(change, state, group, cause, *then); left < floor.instances)
+      if (const Floor floor = floor_of(change, state, group, cause, *then); judged(left < floor.instances))
         return fmt::format("{} takes {} away and leaves {} serving in {}, which needs {}", floor.action,
                            title_of(*then), left, group.title(), floor.instances);
     }

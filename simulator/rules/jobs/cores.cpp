@@ -64,7 +64,8 @@ class Cores final : public Promise {
       const Alloc alloc = moment.state.alloc(process.alloc_id);
       const auto node = alloc == nullptr || alloc->terminal() ? nullptr : moment.state.node(alloc->node_id);
       if (node == nullptr || !moment.hosts.works(*node)) continue;
-      if (const char* const wrong = judge(moment.state, process, *alloc, *node, taken[process.host]))
+      if (const char* const wrong = judge(moment.state, process, *alloc, *node, taken[process.host]);
+          judged(wrong != nullptr))
         debts.push_back(fmt::format("task {} of {} {}", process.task, title_of(*alloc), wrong));
     }
   }

@@ -40,7 +40,7 @@ class CsiClaims final : public Promise {
     // The client may not know yet that the servers have given the allocation up.
     if (alloc == nullptr || may_lose_claim(moment.state, alloc->id)) return std::nullopt;
     for (const auto& [id, volume] : csi_volumes_of(moment.state, *alloc))
-      if (!is_attached(volume.get(), alloc->id))
+      if (judged(!is_attached(volume.get(), alloc->id)))
         return fmt::format("task {} of {} starts without a claim on volume {}", process.task, title_of(*alloc), id);
     return std::nullopt;
   }

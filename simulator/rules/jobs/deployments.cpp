@@ -108,9 +108,9 @@ class Deployments final : public Promise {
     if (!before.active() && before.status != after.status) return "changes its status after it has ended";
     for (const auto& [name, group] : after.task_groups) {
       if (!awaits_promotion(before, name) || !group.promoted) continue;
-      if (!group.auto_promote && !past_.was_asked("/v1/deployment/promote/" + after.id))
+      if (!group.auto_promote && !past_.is_requested("/v1/deployment/promote/" + after.id))
         return "is promoted without a request";
-      if (healthy_canaries(change.before, before, name) < group.desired_canaries)
+      if (judged(healthy_canaries(change.before, before, name) < group.desired_canaries))
         return fmt::format("is promoted before the canaries of group {} are healthy", name);
     }
     if (before.status == after.status) return std::nullopt;
@@ -120,7 +120,8 @@ class Deployments final : public Promise {
         return then != nullptr && is_right(state, *then);
       });
     };
-    if (after.status == Status::successful && !was(may_succeed)) return "succeeds before its allocations are healthy";
+    if (after.status == Status::successful && judged(!was(may_succeed)))
+      return "succeeds before its allocations are healthy";
     const auto has_healthy = [](const model::Deployment& one) {
       return std::ranges::any_of(one.task_groups, [](const auto& group) { return group.second.healthy_allocs > 0; });
     };
@@ -135,7 +136,7 @@ class Deployments final : public Promise {
     const auto has_cause = [&](const State& state, const model::Deployment& then) {
       return may_fail(change.now, state, then);
     };
-    if (!past_.was_asked("/v1/deployment/fail/" + after.id) && !was(has_cause))
+    if (!past_.is_requested("/v1/deployment/fail/" + after.id) && judged(!was(has_cause)))
       return fmt::format("fails without a cause (\"{}\")", after.status_description);
     return judge_revert(change, after);
   }

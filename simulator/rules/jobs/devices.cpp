@@ -66,7 +66,7 @@ class Devices final : public Promise {
 
   static Wrong judge_block(const Change& change, const model::Allocation& alloc, const model::RequestedDevice& request,
                            const model::AllocatedDevice& given) {
-    if (given.device_ids.size() != request.count)
+    if (judged(given.device_ids.size() != request.count))
       return fmt::format("{} devices in place of {}", given.device_ids.size(), request.count);
     for (const std::string& id : given.device_ids) {
       const auto was = [&](const auto& is_so) {

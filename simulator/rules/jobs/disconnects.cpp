@@ -47,7 +47,7 @@ class Disconnects final : public Promise {
       if (node->status != model::NodeStatus::disconnected) continue;
       const Duration wait = longest_waits_.contains(node->id) ? longest_waits_.at(node->id) : Duration{};
       const auto since = past_.silent_since(node->id);
-      if (since && is_over(moment.now, *since, wait + terms_.silence))
+      if (since && judged(is_over(moment.now, *since, wait + terms_.silence)))
         debts.push_back(fmt::format("{} is still disconnected after every lost_after has expired", node->name));
     }
   }
@@ -92,7 +92,7 @@ class Disconnects final : public Promise {
       if (!replaces_disconnected(group) && is_waited_for && previous->client_status != model::ClientStatus::pending &&
           !previous->server_terminal())
         wrong = "replaces an allocation on an unresponsive node although its group sets replace = false";
-      else if (wait && since && !may_be_over(change.now, *since, *wait - terms_.silence))
+      else if (wait && since && judged(!may_be_over(change.now, *since, *wait - terms_.silence)))
         wrong = "replaces an allocation on an unresponsive node before stop_on_client_after has elapsed";
       else
         return true;

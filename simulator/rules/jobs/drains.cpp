@@ -21,7 +21,7 @@ class Drains final : public Promise {
   Wrong changed(const Change& change) override {
     for (const auto& [before, after] : change.allocs) {
       if (before == nullptr || after == nullptr || is_migrating(*before) || !is_migrating(*after)) continue;
-      if (past_.was_asked("/v1/allocation/" + after->id + "/stop") || past_.has_left(after->node_id)) continue;
+      if (past_.is_requested("/v1/allocation/" + after->id + "/stop") || past_.has_left(after->node_id)) continue;
       if (!after->desired_transition.migrate_to.empty()) continue;  // see REBALANCE
       if (change.was_right([&](const State& state) { return is_stranded(state, after->id); })) continue;
       const model::Allocation& alloc = *after;
@@ -31,7 +31,8 @@ class Drains final : public Promise {
         if (!wrong) wrong = found;
         return !found;
       };
-      if (!change.was_right(may_move)) return fmt::format("{} is marked for migration {}", title_of(alloc), *wrong);
+      if (judged(!change.was_right(may_move)))
+        return fmt::format("{} is marked for migration {}", title_of(alloc), *wrong);
     }
     for (const auto& [before, after] : change.allocs)
       if (before != nullptr && after != nullptr && !before->terminal() && is_dropped(change, *after))
@@ -75,7 +76,7 @@ class Drains final : public Promise {
   // Whether a drain stops the allocation early although it could have waited for capacity on another node. Canaries are
   // exempt, because they are not part of the group's count.
   static bool is_dropped(const Change& change, const model::Allocation& alloc) {
-    if (alloc.desired_description != "alloc is being migrated" || is_canary(alloc) || is_per_node(*alloc.job))
+    if (change.cause_of_stop(alloc) != StopCause::migration || is_canary(alloc) || is_per_node(*alloc.job))
       return false;
     if (incoming_of(change.before, *change.before.alloc(alloc.id)) != nullptr) return false;
     const auto replaces = [&](const Edit<model::Allocation>& edit) {

@@ -16,13 +16,13 @@ class Garbage final : public Promise {
   Wrong changed(const Change& change) override {
     for (const auto& [before, after] : change.allocs) {
       if (after != nullptr) continue;
-      if (!before->client_terminal())
+      if (judged(!before->client_terminal()))
         return fmt::format("{} is garbage collected before it has ended", title_of(*before));
       if (is_early(change.now, end_of(*before), std::min(terms_.eval_threshold, terms_.job_threshold)))
         return fmt::format("{} is garbage collected before its GC threshold has elapsed", title_of(*before));
     }
     for (const auto& [before, after] : change.jobs) {
-      if (after != nullptr || past_.was_asked("/v1/job/" + before->id + "?purge=true")) continue;
+      if (after != nullptr || past_.is_requested("/v1/job/" + before->id + "?purge=true")) continue;
       if (before->status != model::JobStatus::dead || !(before->stop || is_batch(*before)))
         return fmt::format("job {} is garbage collected before it has ended", before->id);
       if (is_early(change.now, WallTime{before->submit_time}, terms_.job_threshold))
@@ -37,8 +37,8 @@ class Garbage final : public Promise {
       if (after == nullptr && before->active() && change.after.job(before->namespace_, before->job_id) != nullptr)
         return fmt::format("a deployment of job {} is garbage collected while it is running", before->job_id);
     for (const auto& [before, after] : change.nodes) {
-      if (after != nullptr || past_.was_asked("/v1/node/" + before->id + "/purge")) continue;
-      if (before->status != model::NodeStatus::down)
+      if (after != nullptr || past_.is_requested("/v1/node/" + before->id + "/purge")) continue;
+      if (judged(before->status != model::NodeStatus::down))
         return fmt::format("{} is garbage collected but is not down", before->name);
       if (is_early(change.now, down_since(*before), terms_.node_threshold))
         return fmt::format("{} is garbage collected before the node GC threshold has elapsed", before->name);
@@ -73,7 +73,7 @@ class Garbage final : public Promise {
   }
 
   bool is_early(WallTime now, WallTime since, Duration threshold) const {
-    return !past_.was_asked("/v1/system/gc") && !may_be_over(now, since, threshold);
+    return !may_be_over(now, since, threshold) && !past_.is_requested("/v1/system/gc");
   }
 
   bool is_late(WallTime now, WallTime since, Duration threshold) const {

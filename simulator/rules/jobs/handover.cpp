@@ -36,9 +36,9 @@ class Handover final : public Promise {
                            alloc->node_name, title_of(*owner), owner->node_name);
       if (owner->node_id == alloc->node_id) memory += memory_of_task(*owner, other.task);
     }
-    if (memory <= capacity_of(*node).memory_mb) return std::nullopt;
+    if (judged(memory <= promises::capacity_of(*node).memory_mb)) return std::nullopt;
     return fmt::format("{} starts on {}, where running tasks now reserve {} MB of memory, but the capacity is {} MB",
-                       title_of(*alloc), node->name, memory, capacity_of(*node).memory_mb);
+                       title_of(*alloc), node->name, memory, promises::capacity_of(*node).memory_mb);
   }
 
  private:

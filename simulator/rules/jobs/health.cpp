@@ -41,7 +41,7 @@ class HealthVerdicts final : public Promise {
       if (before == nullptr || health_of(*before) || !health_of(*after) || !plays_processes_) continue;
       // After an in-place update or a restore, the health status may refer to earlier runs.
       if (after->alloc_modify_index != after->create_index) continue;
-      if (past_.was_asked("/v1/deployment/allocation-health/" + after->deployment_id)) continue;
+      if (past_.is_requested("/v1/deployment/allocation-health/" + after->deployment_id)) continue;
       if (change.hosts->plugin_faults(*after) == Hosts::PluginFaults::lied) continue;
       if (const Wrong wrong = judge(change.now, *after)) return fmt::format("{} is {}", title_of(*after), *wrong);
     }
@@ -88,7 +88,7 @@ class HealthVerdicts final : public Promise {
       // Skip tasks that have exited. The client may report them as healthy because it notices an exit only after a
       // delay, which is long if the agent was down.
       const bool has_ended = !run.since && run.longest > Duration{};
-      if (!task.lifecycle && !has_ended && longest + terms_.clock_error < group.update->min_healthy_time)
+      if (!task.lifecycle && !has_ended && judged(longest + terms_.clock_error < group.update->min_healthy_time))
         return fmt::format("healthy although task {} has not run for min_healthy_time", task.name);
     }
     return std::nullopt;

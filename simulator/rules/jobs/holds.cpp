@@ -20,7 +20,7 @@ class Holds final : public Promise {
       if (before == nullptr && was_held(after->namespace_, after->parent_id))
         return fmt::format("job {} is launched while {} is held", after->id, after->parent_id);
     for (const auto& [before, after] : change.allocs)
-      if (before == nullptr && was_held(after->namespace_, after->job_id))
+      if (before == nullptr && judged(was_held(after->namespace_, after->job_id)))
         return fmt::format("{} is placed while its job is held", after->name);
     return std::nullopt;
   }

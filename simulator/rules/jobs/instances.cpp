@@ -30,13 +30,13 @@ class Instances final : public Promise {
         if (spec.update && spec.update->canary > 0)
           note_instances(change.before, *after, spec, group_in(change.before, *after, spec.name).allocs);
     }
-    std::set<std::pair<std::string_view, bool>> judged;  // a plan covers one job
+    std::set<std::pair<std::string_view, bool>> seen;  // a plan covers one job
     for (const auto& [before, after] : change.allocs) {
       if (before != nullptr || is_per_node(*after->job)) continue;
       const model::Allocation& placed = *after;
       if (!change.was_right([&](const State& state) { return may_have_its_index(state, placed); }))
         return fmt::format("{} is placed with a new index above its group's count", title_of(placed));
-      if (!judged.emplace(placed.task_group, is_canary(placed)).second) continue;
+      if (!seen.emplace(placed.task_group, is_canary(placed)).second) continue;
       if (!change.was_right([&](const State& state) { return is_within_count(change, state, placed); }))
         return fmt::format("{} is placed, and its group then has more live {}", title_of(placed),
                            is_canary(placed) ? "canaries than its update block allows" : "allocations than its count");
@@ -75,7 +75,7 @@ class Instances final : public Promise {
       }
       if (!stand_ins.empty() && serving > allowed_count(moment.state, group))
         debts.push_back(title_of(*stand_ins.front()) + " is above the count, and stays although enough others serve");
-      if (settled > allowed_count(moment.state, group))
+      if (judged(settled > allowed_count(moment.state, group)))
         debts.push_back(group.title() + " has more live allocations than its count");
       if (settled >= group.count()) continue;
       owe_repairs(moment, group, debts);

@@ -29,7 +29,7 @@ class Interruptions final : public Promise {
     for (const auto& [before, after] : change.allocs) {
       if (after == nullptr) continue;
       for (const auto& [name, state] : after->task_states)
-        if (interrupted_.contains({after->id, name}) && has_died_of_its_exit(state))
+        if (interrupted_.contains({after->id, name}) && judged(has_died_of_its_exit(state)))
           return fmt::format("task {} of {} was interrupted by a shutdown but counts as {}", name, title_of(*after),
                              state.failed ? "failed" : "complete");
     }

@@ -58,7 +58,8 @@ std::vector<KillCause> possible_causes(const Past& past, const model::Allocation
 // Whether the events name the cause. A task keeps only its last ten events, so ten events may have displaced it.
 bool may_name(std::span<const model::TaskEvent> events, const KillCause& cause) {
   constexpr std::size_t kept_events = 10;
-  return events.size() >= kept_events || std::ranges::any_of(events, [&](const model::TaskEvent& event) {
+  return excused("events were displaced", events.size() >= kept_events) ||
+         std::ranges::any_of(events, [&](const model::TaskEvent& event) {
            return event.type == cause.type && event.display_message.contains(cause.message);
          });
 }

@@ -35,7 +35,7 @@ class Kills final : public Promise {
     const bool may_be_notice = is_notified(past_, *alloc, task, signal);
     // There is no entry if the task started before this rule did.
     const auto run = asked_.find({process.alloc_id, process.task});
-    if (!may_end && !may_be_notice && (signal != sigkill || (run != asked_.end() && !run->second)))
+    if (judged(!may_end && !may_be_notice) && (signal != sigkill || (run != asked_.end() && !run->second)))
       return wrong(fmt::format("gets signal {} without a cause, although the allocation is not stopped", signal));
     if (!may_end || run == asked_.end()) return std::nullopt;
 
@@ -47,7 +47,8 @@ class Kills final : public Promise {
     if (asked && !may_be_over(moment.now, asked->at, asked->timeout))
       return wrong("is killed before its kill_timeout has elapsed");
     // A container engine can lose the request for the kill signal.
-    if (!asked && task.driver != "docker" && task.driver != "podman") return wrong("is killed without its kill signal");
+    if (!asked && !excused("a container", task.config.is_object() && task.config.get_object().contains("image")))
+      return wrong("is killed without its kill signal");
     return std::nullopt;
   }
 

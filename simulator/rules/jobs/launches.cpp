@@ -86,15 +86,13 @@ class Launches final : public Promise {
   }
 
   Wrong judge_launch(const Change& change, const model::Job& child) {
-    const std::string force = "/v1/job/" + child.parent_id + "/periodic/force";
-    const auto forced = past_.last_asked(force);
     const bool is_new = launched_.emplace(child.namespace_, child.id).second;
-    if (!is_new && (!forced || is_over(change.now, *forced, terms_.decision_age))) return "a second time";
-    if (past_.was_asked(force)) return std::nullopt;
+    if (past_.is_requested("/v1/job/" + child.parent_id + "/periodic/force")) return std::nullopt;
+    if (!is_new) return "a second time";
     Wrong wrong;
     const auto may_launch = [&](const State& state) {
       const auto parent = state.job(child.namespace_, child.parent_id);
-      if (parent == nullptr || parent->stop || !parent->is_periodic())
+      if (judged(parent == nullptr || parent->stop || !parent->is_periodic()))
         wrong = "by a job that is stopped";
       else if (parent->periodic->prohibit_overlap && has_open_child(state, *parent))
         wrong = "while another launch is running, despite prohibit_overlap";

@@ -42,7 +42,7 @@ class Lifecycle final : public Promise {
       return fmt::format("{} is signalled before its shutdown_delay has elapsed", title_of(*alloc));
     const model::Task& task = *group.find_task(process.task);
     for (const Process& other : moment.hosts.processes_of(alloc->id))
-      if (stop_order_of(*group.find_task(other.task)) < stop_order_of(task))
+      if (judged(stop_order_of(*group.find_task(other.task)) < stop_order_of(task)))
         return fmt::format("task {} of {} is signalled while {} still runs", task.name, title_of(*alloc), other.task);
     return std::nullopt;
   }
@@ -78,7 +78,7 @@ class Lifecycle final : public Promise {
       if (const auto seen = seen_.find(alloc->id);
           is_believed && !task.lifecycle && seen != seen_.end() && !alloc->terminal())
         for (const model::Task& other : spec_of(*alloc).tasks)
-          if (has_hook(other, "poststart") && is_only_main(*alloc) && !has_started(*alloc, seen->second, other))
+          if (has_hook(other, "poststart") && is_only_main(*alloc) && judged(!has_started(*alloc, seen->second, other)))
             debts.push_back(fmt::format("task {} of {} does not start", other.name, title_of(*alloc)));
     }
   }

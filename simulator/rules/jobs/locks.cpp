@@ -38,7 +38,7 @@ class Locks final : public Promise {
       const auto released = past_.last_asked(path + "?lock-release");
       if (after == nullptr || (released && !is_over(since, *released, terms_.decision_age))) continue;
       const WallTime renewed = std::max(since, past_.last_granted(path + "?lock-renew").value_or(since));
-      if (!may_be_over(change.now, renewed, before->lock.ttl + before->lock.lock_delay))
+      if (judged(!may_be_over(change.now, renewed, before->lock.ttl + before->lock.lock_delay)))
         return fmt::format("the lock on {} is released before its TTL and lock delay have elapsed", before->path);
     }
     return std::nullopt;
@@ -51,7 +51,7 @@ class Locks final : public Promise {
       const auto renewed = past_.last_asked("/v1/var/" + variable->path);
       // A new leader resets the TTL.
       const WallTime since = std::max({held->second, renewed.value_or(held->second), moment.calm_since});
-      if (is_over(moment.now, since, variable->lock.ttl + variable->lock.lock_delay))
+      if (judged(is_over(moment.now, since, variable->lock.ttl + variable->lock.lock_delay)))
         debts.push_back(fmt::format("the lock on {} was not renewed but does not expire", variable->path));
       return true;
     });

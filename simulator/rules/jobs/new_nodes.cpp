@@ -46,7 +46,7 @@ class NewNodes final : public Promise {
       const auto is_earlier = [&](const State& state) {
         return is_available(state, alloc.node_id) && state.eval(one->second) == nullptr;
       };
-      if (!change.was_right(is_earlier))
+      if (judged(!change.was_right(is_earlier)))
         return fmt::format("{} is placed on {} before system job {} has been evaluated for that node", title_of(alloc),
                            alloc.node_name, change.before.eval(one->second)->job_id);
     }

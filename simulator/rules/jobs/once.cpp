@@ -25,7 +25,7 @@ class Once final : public Promise {
                            after->node_name, how);
     }
     for (const auto& [before, after] : change.allocs)
-      if (before == nullptr && is_drained_again(change, *after))
+      if (before == nullptr && judged(is_drained_again(change, *after)))
         return fmt::format("{} reruns a batch allocation that a drain has stopped", title_of(*after));
     return std::nullopt;
   }

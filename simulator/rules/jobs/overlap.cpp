@@ -26,8 +26,8 @@ class Overlap final : public Promise {
       if (edit.before == nullptr && alloc.handover)
         if (const Wrong wrong = judge_placement(change, alloc)) return fmt::format("{} {}", title_of(alloc), *wrong);
       if (edit.before == nullptr || edit.before->terminal() || alloc.job->type != "service") continue;
-      const bool is_voluntary = alloc.desired_description == "alloc is being migrated" ||
-                                alloc.desired_description == "alloc is being updated due to job update";
+      const StopCause cause = change.cause_of_stop(alloc);
+      const bool is_voluntary = cause == StopCause::migration || cause == StopCause::update;
       if (is_voluntary && !is_replaced_on_older_client(change.after, alloc) &&
           !change.was_right([&](const State& state) { return may_stop(change.now, state, state.alloc(alloc.id)); }))
         return title_of(alloc) +
@@ -106,7 +106,7 @@ class Overlap final : public Promise {
       updates += other->handover->migrates ? 0 : 1;
     }
     const bool is_next_batch = !migrates && next.previous_allocation == old->id && !next.deployment_id.empty();
-    if (is_next_batch && updates > spec_of(next).update->max_parallel)
+    if (is_next_batch && judged(updates > spec_of(next).update->max_parallel))
       return fmt::format("is one of {} extra allocations of an update, but max_parallel is {}", updates,
                          spec_of(next).update->max_parallel);
     // It may stay on its node for the sake of a spread or an affinity.

@@ -34,11 +34,10 @@ bool lost_its_leader(const model::Allocation& alloc) {
 // Whether the change stops the allocation as drained. The drain may have ended while the plan was in flight. A state
 // that already has the stop comes from a snapshot, which may no longer show the drain.
 bool stops_as_drained(const Change& change, const model::Allocation& alloc) {
-  return alloc.desired_description == "alloc not needed as node is tainted" &&
-         change.was_right([&](const State& state) {
-           return state.index() >= alloc.modify_index ||
-                  is_drained_for_good(state, alloc.id, WallTime{alloc.modify_time});
-         });
+  return change.was_right([&](const State& state) {
+    return state.index() >= alloc.modify_index ? is_migrating(alloc)
+                                               : is_drained_for_good(state, alloc.id, WallTime{alloc.modify_time});
+  });
 }
 
 }  // namespace
@@ -65,12 +64,32 @@ bool is_drained_for_good(const State& state, const std::string& alloc_id, WallTi
 void Past::asked(WallTime now, std::string_view target) {
   ++disturbances_;
   asked_[std::string(target)] = now;
+  open_.emplace(target, std::pair(now, WallTime{}));
   asked_[std::string(target.substr(0, target.find('?')))] = now;
 }
 
 void Past::granted(WallTime sent, std::string_view target) {
   WallTime& last = granted_[std::string(target)];
   last = std::max(last, sent);
+  // An earlier attempt of the same request may still be on its way.
+  const auto [first, end] = open_.equal_range(target);
+  if (first != end && std::prev(end)->second.first >= sent) std::prev(end)->second.second = now_;
+}
+
+void Past::pass_time(WallTime now, WallTime done_before) {
+  constexpr Duration work_after_answer = 15s;
+  now_ = now;
+  std::erase_if(open_, [&](const auto& one) {
+    const auto [sent, answered] = one.second;
+    return sent < done_before || (answered.is_set() && answered + work_after_answer < now);
+  });
+}
+
+bool Past::is_requested(std::string_view target) const {
+  const std::string start(target.substr(0, target.size() - (target.ends_with('*') ? 1 : 0)));
+  const auto next = open_.lower_bound(target.ends_with('*') ? start : start + '?');
+  const bool has_longer = next != open_.end() && next->first.starts_with(target.ends_with('*') ? start : start + '?');
+  return excused("an operator has just asked for it", assumes_requests_ || has_longer || open_.contains(start));
 }
 
 std::optional<WallTime> Past::last_asked(const std::string& target) const { return time_in(asked_, target); }
@@ -105,7 +124,7 @@ void Past::take_ending(const Change& change, const Alloc& before, const model::A
   const bool is_evicted = !before->server_terminal() && after.desired_status == model::DesiredStatus::evict;
   disturbances_ += is_evicted ? 1 : 0;
   // Discard the recorded failure if the allocation failed while a plan to preempt or migrate it was in flight.
-  const bool is_moved = !before->server_terminal() && after.desired_description == "alloc is being migrated";
+  const bool is_moved = !before->server_terminal() && after.server_terminal() && is_migrating(after);
   const bool follows_policy = is_moved && after.job->type == "batch" && after.desired_transition.reschedule == true;
   if ((is_evicted || is_moved) && !follows_policy && before->client_status == model::ClientStatus::failed &&
       after.job->type != "sysbatch")
@@ -114,7 +133,7 @@ void Past::take_ending(const Change& change, const Alloc& before, const model::A
   Ending ending{.version = after.job->version, .index = after.modify_index};
   if (after.server_terminal()) {
     if (after.job->type != "batch") return;
-    const bool is_drained = stops_as_drained(change, after);
+    const bool is_drained = !follows_policy && stops_as_drained(change, after);
     if (!is_drained && !follows_policy) return;
     ending.how = is_drained ? How::drained : How::interrupted;
   } else if (after.client_status == model::ClientStatus::failed || (!is_batch(*after.job) && lost_its_leader(after))) {

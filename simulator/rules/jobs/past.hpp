@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "simulator/rules/jobs/rows.hpp"
+#include "simulator/rules/violation.hpp"
 
 namespace simulator::promises {
 
@@ -44,6 +45,8 @@ class Past {
   void asked(WallTime now, std::string_view target);
   /// Records that the request sent at time `sent` succeeded with status 200.
   void granted(WallTime sent, std::string_view target);
+  /// Advances the time. Requests that were sent before `done_before` have had the time to take effect.
+  void pass_time(WallTime now, WallTime done_before);
   /// Makes was_asked() true for every target, for an owner that cannot see requests.
   void assume_all_requests() { assumes_requests_ = true; }
   /// Records that the node's agent was asked to leave.
@@ -52,14 +55,22 @@ class Past {
   /// Replaces the history with what `restored` tells of its own past. Requests are kept.
   void restart(WallTime now, const State& replaced, const State& restored);
   /// Whether the allocation came from a restored snapshot, so the rules have not seen all of its processes.
-  bool is_inherited(const model::Allocation& alloc) const { return alloc.create_index <= restored_at_; }
+  bool is_inherited(const model::Allocation& alloc) const {
+    return excused("restored", alloc.create_index <= restored_at_);
+  }
   /// Whether a restore undid the allocation's stop or update. Its client may still act on what it was told before.
-  bool is_rewound(const std::string& alloc_id) const { return rewound_.contains(alloc_id); }
+  bool is_rewound(const std::string& alloc_id) const { return excused("restored", rewound_.contains(alloc_id)); }
 
   /// Returns when the last request for `target` was sent. `target` is a path, with or without a query string.
   std::optional<WallTime> last_asked(const std::string& target) const;
-  bool was_asked(const std::string& target) const { return assumes_requests_ || asked_.contains(target); }
-  bool has_left(const std::string& node_id) const { return asked_.contains(leave_of(node_id)); }
+  bool was_asked(const std::string& target) const {
+    return excused("an operator has acted on the object", assumes_requests_ || asked_.contains(target));
+  }
+  /// Whether a request may still take effect, which is counted as an excuse. A final `*` matches any rest of a target.
+  bool is_requested(std::string_view target) const;
+  bool has_left(const std::string& node_id) const {
+    return excused("its agent left", asked_.contains(leave_of(node_id)));
+  }
   /// When the last successful (200) request for this target was sent.
   std::optional<WallTime> last_granted(const std::string& target) const;
   /// Returns the number of requests, node changes and evictions so far. While this number is constant, the cluster has
@@ -88,6 +99,8 @@ class Past {
   bool assumes_requests_ = false;
   std::map<std::string, WallTime> asked_;
   std::map<std::string, WallTime> granted_;
+  std::multimap<std::string, std::pair<WallTime, WallTime>, std::less<>> open_;  // when sent, and when answered
+  WallTime now_{0};
   std::uint64_t disturbances_ = 0;
   struct Collected {
     Ref<model::Deployment> deployment;

@@ -23,7 +23,9 @@ class Placement final : public Promise {
         if (const Wrong wrong = judge(change, *after))
           return fmt::format("{} is placed on {}, {}", title_of(*after), after->node_name, *wrong);
     for (const auto& [before, after] : change.nodes) {
-      if (after == nullptr || (before != nullptr && capacity_of(*before).is_within(capacity_of(*after)))) continue;
+      if (after == nullptr ||
+          (before != nullptr && promises::capacity_of(*before).is_within(promises::capacity_of(*after))))
+        continue;
       Allocs live = Outlook{change.after}.of_node(after->id);
       std::erase_if(live, [](const Alloc& alloc) { return alloc->terminal(); });
       std::erase_if(live, [&](const Alloc& alloc) {
@@ -49,7 +51,7 @@ class Placement final : public Promise {
     if (!node_was([](const model::Node& node) { return node.ready(); })) return "which is not ready or not eligible";
     if (!node_was([&](const model::Node& node) { return may_run_on(*alloc.job, group, node) != false; }))
       return "which does not meet its constraints";
-    if (wants_distinct(*alloc.job, group) && !is_per_node(*alloc.job) && is_not_distinct(change.after, alloc))
+    if (wants_distinct(*alloc.job, group) && !is_per_node(*alloc.job) && judged(is_not_distinct(change.after, alloc)))
       return "which violates distinct_hosts or distinct_property";
     const auto node = change.after.node(alloc.node_id);
     const Wrong excess = node == nullptr ? Wrong() : overcommitment(*node, holders_on(change, node->id));

@@ -35,7 +35,7 @@ class Preemption final : public Promise {
       const Alloc then = state.alloc(victim.id);
       return then != nullptr && then->job->priority + least_priority_difference <= job.priority;
     };
-    if (!change.was_right(is_less_important))
+    if (judged(!change.was_right(is_less_important)))
       return fmt::format("although their priorities are {} and {}", victim.job->priority, job.priority);
     if (!change.was_right([&](const State& state) { return may_preempt(state, job); }))
       return fmt::format("although preemption is disabled for {} jobs", job.type);

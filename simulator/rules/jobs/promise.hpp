@@ -42,6 +42,7 @@ struct EarlierState {
 };
 
 class Hosts;
+enum class StopCause { other, update, migration, lower_count };
 
 /// The changes made by one committed write.
 struct Change {
@@ -65,6 +66,8 @@ struct Change {
   /// Returns true if no allocation, node or scheduler setting has changed after `index`. In that case, any decision
   /// made after `index` was based on the same data as `before`.
   bool is_undisturbed_since(std::uint64_t index) const;
+  /// Infers from the rows why an allocation of `after` was stopped. `other` includes one that was not.
+  StopCause cause_of_stop(const model::Allocation& alloc) const;
 };
 
 /// A task's process or container on a host.
@@ -137,7 +140,7 @@ class Promise : public checkers::Rule {
  protected:
   /// Whether `wait` may have elapsed since an agent's timestamp, allowing for clock error.
   bool may_be_over(WallTime now, WallTime since, Duration wait) const {
-    return now + terms_.clock_error >= since + wait;
+    return now >= since + wait || excused("clocks differ", now + terms_.clock_error >= since + wait);
   }
   /// Whether `wait` has elapsed on every clock.
   bool is_over(WallTime now, WallTime since, Duration wait) const { return now >= since + wait + terms_.clock_error; }

@@ -7,7 +7,9 @@
 
 #include "core/describe/text.hpp"
 #include "simulator/rules/jobs/arrivals.hpp"
+#include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/room.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -41,18 +43,57 @@ void note_edits(Change& change, const state::Touched& row) {
     note_edit(change.evals, before.eval(row.key), after.eval(row.key));
 }
 
+// Returns nullopt if the state has no reason for the stop.
+std::optional<StopCause> cause_in(const State& state, const model::Allocation& then, bool is_replaced) {
+  const Group group = bare_group_in(state, then);
+  if (!group.is_wanted() || !is_live(then) || !is_on_ready_node(state, then)) return StopCause::other;
+  if (!is_replaced) {
+    const auto has_its_place = [&](const Alloc& one) {
+      return Past::place_of(*one) == Past::place_of(then) && one->id != then.id && !one->server_terminal() &&
+             !is_on_trial(state, *one) && !(one->handover && one->handover->from == then.id) &&
+             one->next_allocation != then.id;
+    };
+    if (is_on_trial(state, then) ||
+        (is_per_node(*group.job) && (wants_distinct(*group.job, *group.spec) ||
+                                     may_run_on(*group.job, *group.spec, *state.node(then.node_id)) != true)))
+      return StopCause::other;
+    const Alloc previous = state.alloc(then.previous_allocation);
+    if (previous != nullptr && !previous->terminal()) return StopCause::other;  // it gives way to that one
+    if (std::ranges::any_of(group_in(state, then).allocs, has_its_place)) return StopCause::other;
+    if (then.index() >= group.count()) return is_migrating(then) ? StopCause::other : StopCause::lower_count;
+  }
+  if (is_migrating(then)) return StopCause::migration;
+  return has_version(then, *group.job) ? std::nullopt : std::optional(StopCause::update);
+}
+
 }  // namespace
+
+StopCause Change::cause_of_stop(const model::Allocation& alloc) const {
+  if (alloc.desired_status != model::DesiredStatus::stop) return StopCause::other;
+  const Alloc next = after.alloc(alloc.next_allocation);
+  const bool is_replaced =
+      next != nullptr && !next->server_terminal() && (next->handover || before.alloc(next->id) == nullptr);
+  std::optional<StopCause> found;
+  const bool is_unclear = was_right([&](const State& state) {
+    const Alloc then = state.alloc(alloc.id);
+    const auto cause = then == nullptr || then->server_terminal() ? std::nullopt : cause_in(state, *then, is_replaced);
+    return cause && std::exchange(found, cause).value_or(*cause) != *cause;
+  });
+  return is_unclear ? StopCause::other : found.value_or(StopCause::other);
+}
 
 bool Change::was_right(core::base::FunctionRef<bool(const State&)> is_right) const {
   if (is_right(before)) return true;
   for (auto one = earlier.rbegin(); one != earlier.rend() && one->state.index() >= oldest_index; ++one)
-    if (is_right(one->state)) return true;
+    if (excused("right in a recent state", is_right(one->state))) return true;
   return false;
 }
 
 bool Change::is_undisturbed_since(std::uint64_t index) const {
-  return before.table_index(state::Table::allocs) <= index && before.table_index(state::Table::nodes) <= index &&
-         before.table_index(state::Table::node_pools) <= index && before.scheduler_config().modify_index <= index;
+  using enum state::Table;
+  return !excused("rows changed during the plan",
+                  std::max({before.table_index(allocs), before.table_index(nodes), before.table_index(node_pools),
+                            before.scheduler_config().modify_index}) > index);
 }
 
 std::vector<Process> Hosts::processes_on(std::uint32_t host) const {
@@ -148,7 +189,7 @@ void Promises::starting(WallTime now, const Process& process) {
 }
 
 void Promises::signalled(WallTime now, const Process& process, std::int32_t signal) {
-  if (past_.is_rewound(process.alloc_id)) return;
+  if (const Judging judging("KILL"); past_.is_rewound(process.alloc_id)) return;
   ask_all(Hook::signalled, [&](Rule& rule) { return rule.signalled(moment(now), process, signal); });
 }
 
@@ -169,6 +210,7 @@ void Promises::list_rows() {
 void Promises::look(WallTime now, bool is_calm) {
   if (!is_calm) calm_since_ = now;
   looked_at_ = now;
+  past_.pass_time(now, now - calm_since_ >= terms_.patience ? now + -terms_.patience : WallTime{0});
   ask_all(Hook::looked, [&](Rule& rule) { return rule.looked(moment(now)); });
   list_rows();
   const bool schedules = !state_.scheduler_config().pause_eval_broker;
@@ -185,7 +227,8 @@ void Promises::look(WallTime now, bool is_calm) {
     for (std::string& what : debts) {
       std::pair key{name, std::move(what)};
       const auto known = before.find(key);
-      const WallTime since = is_calm && schedules && known != before.end() ? known->second : now;
+      const WallTime since =
+          !excused("a fault delays work", !is_calm || !schedules) && known != before.end() ? known->second : now;
       if (now - since >= terms_.patience && !broken_)
         broken_ = checkers::Violation{
             std::string(name),
@@ -201,8 +244,9 @@ void Promises::look_sparsely(WallTime now, bool is_calm, Duration interval) {
   if (is_calm && (now - looked_at_ >= interval || std::ranges::any_of(owed_since_, is_old))) return look(now, true);
   if (!is_calm) {
     calm_since_ = now;
-    for (auto& [key, since] : owed_since_) since = now;
+    for (auto& [key, since] : owed_since_) since = now, Judging::count(key.first.data(), "a fault delays work");
   }
+  past_.pass_time(now, now - calm_since_ >= terms_.patience ? now + -terms_.patience : WallTime{0});
   ask_all(Hook::looked, [&](Rule& rule) { return rule.looked(moment(now)); });
 }
 

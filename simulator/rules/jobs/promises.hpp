@@ -53,6 +53,9 @@ class Promises {
   /// has been pending for that long.
   void look_sparsely(WallTime now, bool is_calm, Duration interval);
 
+  /// Call when a clock has jumped. The error stays, because rows keep the times of that clock.
+  void allow_clock_error(Duration error) { terms_.clock_error = std::max(terms_.clock_error, error); }
+
   /// The first promise that was broken.
   const std::optional<checkers::Violation>& broken() const { return broken_; }
   /// Returns the work that was pending at the last call to look().
@@ -67,7 +70,7 @@ class Promises {
   void make_rules();
   void list_rows();
 
-  const Terms terms_;
+  Terms terms_;
   const Hosts& hosts_;
   Past past_;
   const std::string only_;

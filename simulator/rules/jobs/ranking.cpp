@@ -87,7 +87,7 @@ class Ranking final : public Promise {
                    ? 1
                    : 0;
     }
-    if (!is_near(score.norm_score * parts, sum))
+    if (judged(!is_near(score.norm_score * parts, sum)))
       return fmt::format("but the score of {} is not the mean of its components", node->name);
     return judge_penalty(change, alloc, *node, part_of(score, "node-reschedule-penalty") < 0);
   }

@@ -27,7 +27,7 @@ class Reasons final : public Promise {
       if (before == nullptr || after == nullptr || before->status != model::EvalStatus::pending) continue;
       const auto job = change.before.job(after->namespace_, after->job_id);
       if (job == nullptr || is_per_node(*job) || job->job_modify_index > after->create_index ||
-          !change.is_undisturbed_since(after->create_index))
+          after->failed_tg_allocs.empty() || !change.is_undisturbed_since(after->create_index))
         continue;
       for (const auto& [name, metric] : after->failed_tg_allocs)
         if (const Wrong wrong = judge_failure(change.before, group_in(change.before, *job, name), *after, metric))
@@ -45,8 +45,8 @@ class Reasons final : public Promise {
 
   static Wrong judge_sums(const model::AllocMetric& metric) {
     constexpr std::int32_t max_shown = 5;
-    if (sum_of(metric.constraint_filtered) != metric.nodes_filtered ||
-        sum_of(metric.dimension_exhausted) != metric.nodes_exhausted)
+    if (judged(sum_of(metric.constraint_filtered) != metric.nodes_filtered ||
+               sum_of(metric.dimension_exhausted) != metric.nodes_exhausted))
       return "its metrics do not give exactly one reason per rejected node";
     const std::int32_t scored = metric.nodes_evaluated - metric.nodes_filtered - metric.nodes_exhausted;
     if (std::ssize(metric.score_meta_data) != std::min(scored, max_shown))

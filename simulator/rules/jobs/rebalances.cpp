@@ -123,13 +123,13 @@ class Rebalances final : public Promise {
       const std::string& planned = old->desired_transition.migrate_to;
       return planned.empty() || (planned == alloc.node_id && alloc.preempted_allocations.empty());
     };
-    if (change.was_right(is_right)) return std::nullopt;
+    if (judged(change.was_right(is_right))) return std::nullopt;
     return fmt::format("places {} on {}, which was not planned or has no room", title_of(alloc), alloc.node_name);
   }
 
   static Wrong judge_edit(const Change& change, const model::Allocation& before, const model::Allocation& after) {
     if (after.desired_transition.migrate_to.empty()) return std::nullopt;
-    if (!before.server_terminal() && after.desired_description == "alloc is being migrated" &&
+    if (!before.server_terminal() && change.cause_of_stop(after) == StopCause::migration &&
         after.next_allocation.empty())
       return fmt::format("stops {} without a replacement", title_of(after));
     if (!before.desired_transition.migrate_to.empty()) return std::nullopt;

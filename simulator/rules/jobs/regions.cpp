@@ -24,7 +24,7 @@ class Regions final : public Promise {
   Wrong starting(const Moment& moment, const Process& process) override {
     const Alloc alloc = moment.state.alloc(process.alloc_id);
     const auto node = alloc == nullptr ? nullptr : moment.state.node(alloc->node_id);
-    if (node == nullptr || !moment.hosts.is_foreign(*node)) return std::nullopt;
+    if (node == nullptr || judged(!moment.hosts.is_foreign(*node))) return std::nullopt;
     return fmt::format("{} runs on {}, which belongs to another region", title_of(*alloc), node->name);
   }
 };

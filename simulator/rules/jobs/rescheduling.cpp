@@ -66,7 +66,7 @@ class Rescheduling final : public Promise {
   }
 
   Wrong judge(WallTime now, const model::Allocation& failed, const model::Allocation& successor) {
-    if (!may_be_rescheduled(spec_of(failed))) return "although its policy allows no attempts";
+    if (judged(!may_be_rescheduled(spec_of(failed)))) return "although its policy allows no attempts";
     const model::ReschedulePolicy& policy = *spec_of(failed).reschedule_policy;
     Chain chain = chains_[failed.id];
     if (chain.version != failed.job->version) chain = {failed.job->version, {}};

@@ -44,7 +44,7 @@ class Resources final : public Promise {
              got.memory.memory_max_mb ==
                  (oversubscribes ? asked.memory_max_mb + (asked.memory_max_mb > 0 ? asked.secrets_mb : 0) : 0);
     };
-    if (got.memory.memory_mb != asked.memory_mb + asked.secrets_mb || !change.was_right(has_right_limit))
+    if (judged(got.memory.memory_mb != asked.memory_mb + asked.secrets_mb || !change.was_right(has_right_limit)))
       return "a different amount of memory than requested";
     const model::NodeCpu& cpu = node.node_resources.cpu;
     const std::int64_t mhz = asked.cores > 0 ? asked.cores * (cpu.cpu_shares / cpu.total_cpu_cores) : asked.cpu;

@@ -101,7 +101,8 @@ class Restarts final : public Promise {
     if (is_to_end && runs.ended_well) return "after it has completed";
     if (policy.attempts == 0 && policy.mode == "fail") return "although its policy allows no attempts";
     if (may_be_over(now, runs.first_start, policy.interval)) return std::nullopt;
-    if (runs.restarts > policy.attempts) return fmt::format("after {} attempts within the interval", policy.attempts);
+    if (judged(runs.restarts > policy.attempts))
+      return fmt::format("after {} attempts within the interval", policy.attempts);
     return may_be_over(now, ended, policy.delay) ? Wrong() : Wrong("before its delay has elapsed");
   }
 

@@ -26,7 +26,7 @@ class RollingRestarts final : public Promise {
       for (const Alloc& one : group_in(change.after, *after).allocs)
         if (!one->terminal()) waiting_since_[one->id] = change.now;
       const model::Allocation& alloc = *after;
-      if (has_turn(alloc) && !change.was_right([&](const State& state) { return may_get_turn(state, alloc); }))
+      if (has_turn(alloc) && judged(!change.was_right([&](const State& state) { return may_get_turn(state, alloc); })))
         return fmt::format("{} gets a turn to restart, although it does not wait for one", title_of(alloc));
       if (!has_turn(alloc) && !change.was_right([&](const State& state) { return is_back(change, state, alloc); }))
         return fmt::format("the turn of {} ends before it has served for min_healthy_time", title_of(alloc));

@@ -177,7 +177,7 @@ Allocs holders_on(const Change& change, const std::string& node_id) {
 Wrong overcommitment(const model::Node& node, const Allocs& allocs) {
   Amount needed;
   for (const Alloc& alloc : allocs) needed += needs_of(spec_of(*alloc), node);
-  const Amount maximum = capacity_of(node);
+  const Amount maximum = promises::capacity_of(node);
   if (needed.is_within(maximum)) return std::nullopt;
   return fmt::format(
       "allocations now need {} MHz of CPU, {} MB of memory and {} MB of disk, but the capacity is {} MHz, {} "
@@ -194,7 +194,7 @@ bool has_room(const Outlook& outlook, const model::Job& job, const model::TaskGr
     if (!has_plain_needs(spec_of(*other))) return false;
     needed += needs_of(spec_of(*other), node);
   }
-  if (!needed.is_within(capacity_of(node)) || !has_free_cores(group, node, others)) return false;
+  if (!needed.is_within(promises::capacity_of(node)) || !has_free_cores(group, node, others)) return false;
   if (!has_free_devices(group, node, others)) return false;
   if (!group.networks.empty() && !has_free_ports(group.networks.front(), node, others)) return false;
   return !wants_distinct(job, group) || !breaks_distinct(outlook.state, job, group, node, outlook.of_job(job));

@@ -45,7 +45,7 @@ class Choice {
       for (const auto& [name, right] :
            {std::pair{"binpack", fullness(*node)}, std::pair{"job-anti-affinity", crowding(*node)},
             std::pair{"allocation-spread", spreading(*node)}})
-        if (right && std::abs(*right - score_part(score, name)) > score_rounding)
+        if (right && judged(std::abs(*right - score_part(score, name)) > score_rounding))
           return fmt::format("its {} score for node {} is {:.3f}, expected {:.3f}", name, node->name,
                              score_part(score, name), *right);
     }
@@ -76,7 +76,7 @@ class Choice {
     if (pool != nullptr && pool->scheduler_configuration) return std::nullopt;
     Amount used = needs_of(group_, node);
     for (const Alloc& other : outlook_.of_node(node.id)) used += needs_of(spec_of(*other), node);
-    const Amount all = capacity_of(node);
+    const Amount all = promises::capacity_of(node);
     const auto emptiness = [](std::int64_t part, std::int64_t whole) {
       return std::pow(10, 1 - static_cast<double>(part) / static_cast<double>(whole));
     };
@@ -211,7 +211,8 @@ class Scores final : public Promise {
         placed.push_back(after);
       }
     }
-    if (placed.size() > (moves ? 1 : max_placements_judged) || !change.is_undisturbed_since(change.oldest_index))
+    if (placed.empty() || excused("a large plan", placed.size() > (moves ? 1 : max_placements_judged)) ||
+        !change.is_undisturbed_since(change.oldest_index))
       return std::nullopt;
     return judge_in_some_order(change, outlook, placed);
   }

@@ -65,7 +65,8 @@ class Statuses final : public Promise {
 
   bool leaves_follow_up(const State& state, const model::Evaluation& done) const {
     const auto job = state.job(done.namespace_, done.job_id);
-    if (terms_.has_older_servers || job == nullptr || !job->stop || job->job_modify_index > done.snapshot_index)
+    if (excused("older servers", terms_.has_older_servers) || job == nullptr || !job->stop ||
+        job->job_modify_index > done.snapshot_index)
       return false;
     bool found = false;
     state.evals_of_job(done.namespace_, done.job_id, [&](const Ref<model::Evaluation>& eval) {
@@ -87,7 +88,7 @@ class Statuses final : public Promise {
       const auto has_status = [&, wanted = status](const Alloc& alloc) {
         return alloc->client_status == wanted && alloc->job->create_index == group.job->create_index;
       };
-      if (const auto real = std::ranges::count_if(group.allocs, has_status); real != number)
+      if (const auto real = std::ranges::count_if(group.allocs, has_status); judged(real != number))
         debts.push_back(fmt::format("the summary of {} reports {} {} allocations, but there are {}", group.title(),
                                     number, core::describe::text_of(status), real));
     }

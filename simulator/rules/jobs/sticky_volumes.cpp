@@ -83,7 +83,7 @@ class StickyVolumes final : public Promise {
     const bool stays =
         earlier.volume != nullptr ? earlier.volume->id == volume->id : inherited_.contains({alloc.name, volume->id});
     // Warnings cannot be stored while the region has older servers.
-    const bool is_silent = alloc.data_warnings.empty() && !terms_.has_older_servers;
+    const bool is_silent = alloc.data_warnings.empty() && !excused("older servers", terms_.has_older_servers);
     if (earlier.volume != nullptr && !stays) {
       if (binds(state, earlier)) return "although its data is in a sticky volume on another node";
       if (is_silent) return "without its data and without a warning";
@@ -101,7 +101,7 @@ class StickyVolumes final : public Promise {
       if (name != alloc.name && home.volume->id == volume->id && !home.is_released && !has_finished(name))
         return "where the sticky volume belongs to " + name;
     const bool is_of_group = writer.starts_with(fmt::format("{}.{}[", alloc.job_id, alloc.task_group));
-    if (is_silent && is_of_group && writer != alloc.name)
+    if (is_of_group && judged(is_silent && writer != alloc.name))
       return fmt::format("with the data of {} and without a warning", writer);
     return std::nullopt;
   }
@@ -120,7 +120,7 @@ class StickyVolumes final : public Promise {
           change.after.job(claim->namespace_, claim->job_id) == nullptr ||
           !exists(change.after, claim->namespace_, claim->volume_id))
         return true;
-      if (!past_.was_asked("/v1/volumes/claim/" + claim->id))
+      if (!past_.is_requested("/v1/volumes/claim/" + claim->id))
         wrong = fmt::format("job {} loses its claim on volume {}", claim->job_id, claim->volume_name);
       for (auto& [name, home] : homes_[{claim->namespace_, claim->job_id, claim->task_group_name, claim->volume_name}])
         if (home.volume->id == claim->volume_id && (claim->alloc_name.empty() || claim->alloc_name == name))

@@ -31,7 +31,7 @@ class Stops final : public Promise {
                            after->job->version);
       if (before->terminal() || after->desired_status != model::DesiredStatus::stop) continue;
       const std::string& id = after->id;
-      if (!change.was_right([&](const State& state) { return may_be_stopped(state, state.alloc(id)); }))
+      if (judged(!change.was_right([&](const State& state) { return may_be_stopped(state, state.alloc(id)); })))
         return fmt::format("{} is stopped without a reason (\"{}\")", title_of(*after), after->desired_description);
     }
     return std::nullopt;

@@ -30,7 +30,7 @@ class SystemJobs final : public Promise {
         return fmt::format("{} is the second allocation of its group on {}", title_of(placed), placed.node_name);
       const Alloc previous = change.before.alloc(placed.previous_allocation);
       const bool has_run = previous != nullptr && health_of(*previous) == true;
-      if (!has_run && is_looping(change.now, placed))
+      if (!has_run && judged(is_looping(change.now, placed)))
         return fmt::format("{} is placed on {} repeatedly", placed.name, placed.node_name);
     }
     return std::nullopt;

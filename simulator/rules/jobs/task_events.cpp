@@ -106,7 +106,8 @@ class TaskEvents final : public Promise {
       if (event.type == "Restarting" || event.type == "Failed Restoring Task") may_start = true;
       is_being_killed = is_being_killed || event.type == "Killing";
     }
-    if (runs != (state.state == model::TaskRunState::running)) return "has a state that does not match its events";
+    if (judged(runs != (state.state == model::TaskRunState::running)))
+      return "has a state that does not match its events";
     return std::nullopt;
   }
 

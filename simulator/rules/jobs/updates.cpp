@@ -62,19 +62,15 @@ class Updates final : public Promise {
   }
 
  private:
-  static bool is_stopped_for_update(const model::Allocation& alloc) {
-    return alloc.desired_description == "alloc is being updated due to job update";
-  }
-
   static bool is_in_service(const model::Allocation& alloc) {
     return passes_checks(alloc) && !alloc.tasks_stopping && !alloc.desired_transition.has_restart_turn();
   }
 
   static Wrong judge_stops(const Change& change) {
-    std::set<std::string_view> judged;
+    std::set<std::string_view> seen;
     for (const Edit<model::Allocation>& edit : change.allocs) {
       if (edit.before == nullptr || edit.after == nullptr || edit.before->server_terminal() ||
-          !is_stopped_for_update(*edit.after) || !judged.insert(edit.after->task_group).second)
+          change.cause_of_stop(*edit.after) != StopCause::update || !seen.insert(edit.after->task_group).second)
         continue;
       const auto judge = [&](const State& state) {
         return judge_availability(change, state, group_in(state, *edit.after));
@@ -93,7 +89,7 @@ class Updates final : public Promise {
       if (later == nullptr || alloc->terminal() || is_canary(*alloc) || is_migrating(*alloc) ||
           !alloc->next_allocation.empty())
         continue;
-      const bool is_stopped = is_stopped_for_update(*later);
+      const bool is_stopped = change.cause_of_stop(*later) == StopCause::update;
       if (later->server_terminal() && !is_stopped) continue;
       // A system job does not wait for a node that is not ready or cannot take the new version.
       if (is_per_node(*group.job) &&
@@ -118,7 +114,7 @@ class Updates final : public Promise {
   bool is_first_without_deployment(const Change& change, const model::Allocation& alloc) const {
     const model::Job& job = *alloc.job;
     // Servers of the project's first release do not create deployments.
-    if (terms_.has_older_servers) return false;
+    if (excused("older servers", terms_.has_older_servers)) return false;
     return alloc.deployment_id.empty() && job.version == 0 && rolls(job, spec_of(alloc)) &&
            past_.deployment_of(change.before, job) == nullptr && group_in(change.before, alloc).allocs.empty();
   }
@@ -164,14 +160,13 @@ class Updates final : public Promise {
     if (alloc == nullptr || !alloc->handover || !alloc->server_terminal() || !alloc->next_allocation.empty())
       return false;
     const Alloc old = state.alloc(alloc->handover->from);
-    return old != nullptr && (!old->server_terminal() || (is_stopped_for_update(*old) && old->next_allocation != id));
+    return old != nullptr && (!old->server_terminal() || old->next_allocation != id);
   }
 
   // A system job has left the allocation's node, so the update has no instance to wait for there.
   static bool has_left_node(const State& state, const std::string& id) {
     const Alloc alloc = state.alloc(id);
-    return alloc != nullptr && is_per_node(*alloc->job) && alloc->next_allocation.empty() &&
-           alloc->desired_description == "alloc not needed due to job update";
+    return alloc != nullptr && is_per_node(*alloc->job) && alloc->next_allocation.empty() && alloc->server_terminal();
   }
 
   Wrong judge_pace(const Change& change, const State& state, const Allocs& successors) const {
@@ -202,7 +197,7 @@ class Updates final : public Promise {
       return deployment != nullptr && deployment->active() && alloc->deployment_id == deployment->id &&
              is_settled(state, *alloc) && is_canary(*alloc) == is_canary(update) && health_of(*alloc) != true;
     });
-    if (std::ssize(updates) + under_way <= strategy.max_parallel) return std::nullopt;
+    if (judged(std::ssize(updates) + under_way <= strategy.max_parallel)) return std::nullopt;
     return fmt::format(
         "as one of {} simultaneous updates while {} earlier updates are not healthy yet; max_parallel is {}",
         updates.size(), under_way, strategy.max_parallel);

@@ -25,7 +25,7 @@ class Victims final : public Promise {
     for (const auto& [node_id, there] : winners) {
       if (there.size() > 1 || !spec_of(*there[0]).networks.empty()) continue;
       for (const std::string& id : there[0]->preempted_allocations)
-        if (Wrong wrong = judge(change, *change.before.alloc(id), *there[0])) return wrong;
+        if (Wrong wrong = judge(change, *change.before.alloc(id), *there[0]); judged(wrong.has_value())) return wrong;
     }
     return std::nullopt;
   }

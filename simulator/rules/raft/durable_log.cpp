@@ -7,6 +7,7 @@
 #include "core/storage/crc32c.hpp"
 #include "core/storage/snapshots.hpp"
 #include "core/storage/wal.hpp"
+#include "simulator/rules/judging.hpp"
 
 namespace simulator::checkers {
 namespace {
@@ -73,7 +74,20 @@ void DurableLog::names_changed() {
       nameless_.push_back(std::move(write));
   }
   if (!named_.empty() && !disk_.keeps(named_)) named_.clear();
+  has_lost_a_file_ |= std::erase_if(synced_sizes_, [&](const auto& one) { return !disk_.keeps(one.first); }) > 0;
   look_for_snapshot();
+}
+
+bool DurableLog::reads_back() {
+  const Judging judging("DURABLE");
+  if (!std::exchange(has_lost_a_file_, false) || excused("the disk is damaged", disk_.lies_told() > 0)) return true;
+  Held synced = std::exchange(now_, {});
+  for (const auto& [path, size] : synced_sizes_)
+    take({path, 0, disk_.platter(path).read(0, std::min(size, disk_.platter(path).size()))});
+  const Held read = std::exchange(now_, std::move(synced));
+  return judged(read.log.last_index() == last_index() && read.log.state.base.index <= snapshot() &&
+                read.log.state.hard_state.term == hard_state().term &&
+                read.log.state.hard_state.vote == hard_state().vote);
 }
 
 void DurableLog::replaced() {
@@ -82,6 +96,7 @@ void DurableLog::replaced() {
   now_ = {};
   now_.log.keeps_payloads = false;
   nameless_.clear();
+  synced_sizes_.clear();
   named_.clear();
   newest_snapshot_.clear();
 }
@@ -98,6 +113,7 @@ void DurableLog::take(const core::world::WriteAt& write) {
   };
   if (offset == 0) {
     // The start of a copied log may have been compacted into a snapshot. Handle this as recovery does.
+    synced_sizes_.try_emplace(write.path, storage::segment_header_size);
     const auto header = storage::decode_segment_header(bytes);
     if (header && header->number > 1 && now_.next_frame == 1) {
       now_.log.state.base = {{header->first_index - 1}, {header->previous_term}};
@@ -113,6 +129,7 @@ void DurableLog::take(const core::world::WriteAt& write) {
     // Ignore a frame that is out of order, because recovery would not accept it.
     if (header->number == now_.next_frame && storage::replay(body, header->records, now_.log)) {
       ++now_.next_frame;
+      synced_sizes_[write.path] = offset + storage::frame_extent(header->body_length);
       before_.reset();
     }
     pass(storage::frame_extent(header->body_length));

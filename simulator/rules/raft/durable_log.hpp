@@ -36,6 +36,9 @@ class DurableLog final : public io_sim::PlatterWatcher {
   /// How many times the disk was replaced by a new disk or an older copy.
   std::uint64_t replacements() const { return replacements_; }
 
+  /// Whether the files still give the log that was synced. They are read only after one has been removed.
+  bool reads_back();
+
   void written(const core::world::WriteAt& write) override;
   void names_changed() override;
   void replaced() override;
@@ -54,9 +57,11 @@ class DurableLog final : public io_sim::PlatterWatcher {
 
   io_sim::Disk& disk_;
   Held now_;
-  std::optional<Held> before_;                  // contents of the removed disk
-  std::vector<core::world::WriteAt> nameless_;  // synced writes to files whose names are not yet durable
-  std::string named_;                           // the last written segment whose file name is durable
+  std::optional<Held> before_;                         // contents of the removed disk
+  std::vector<core::world::WriteAt> nameless_;         // synced writes to files whose names are not yet durable
+  std::string named_;                                  // the last written segment whose file name is durable
+  std::map<std::string, std::uint64_t> synced_sizes_;  // by path
+  bool has_lost_a_file_ = false;
   std::string newest_snapshot_;
   std::uint64_t replacements_ = 0;
 };

@@ -13,7 +13,7 @@ std::optional<std::string> Level::committed(const Commit& commit) {
   highest_ = needed;
   for (NodeId node = 0; node < cluster_.servers(); ++node)
     if (cluster_.region_of(node) == region_ && !cluster_.has_left(node) &&
-        core::server::known_level(cluster_.level(node)) < needed)
+        judged(core::server::known_level(cluster_.level(node)) < needed))
       return fmt::format("{} runs release level {}, but committed entry {} requires level {}", cluster_.name(node),
                          cluster_.level(node), commit.entry.index.value, needed);
   return std::nullopt;

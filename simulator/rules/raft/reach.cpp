@@ -36,7 +36,7 @@ std::optional<std::string> Reach::at_intervals(const Round& round) {
     else if (alone.since == TrueTime::never())
       alone.since = round.at;
     const std::int64_t multiplier = server->raft()->config().election_timeout.count() / 1'000'000'000;
-    if (!majority && round.at - alone.since > std::max<std::int64_t>(1, multiplier) * patience)
+    if (!majority && judged(round.at - alone.since > std::max<std::int64_t>(1, multiplier) * patience))
       wrong = fmt::format("{} has led term {} for {} s without reaching a majority of the voters",
                           round.cluster.name(node), alone.term.value, (round.at - alone.since).count() / 1'000'000'000);
   }

@@ -11,7 +11,7 @@ std::optional<std::string> StateHash::saw(const Sight& sight) {
   const std::uint64_t hash = sight.state.hash();
   if (!at.known)
     at = {true, hash, sight.name};
-  else if (at.hash != hash)
+  else if (judged(at.hash != hash))
     return fmt::format("{} and {} have both applied index {}, but their states differ ({:016x} and {:016x})",
                        sight.name, at.server, index, hash, at.hash);
   return std::nullopt;

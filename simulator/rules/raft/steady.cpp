@@ -89,7 +89,8 @@ std::optional<std::string> Steady::saw(const Sight& sight) {
   // Who steps down within its term has a reason of its own: its disk, its quorum.
   const bool deposed = was.term != core::raft::Term{} && was.life == sight.life && raft.term() > was.term;
   if (!deposed || was.since + calm > sight.at || chosen_stood(sight, was)) return std::nullopt;
-  if (!in_core(raft.configuration(), sight.server, sight.at - calm) || !has_reliable_majority(sight))
+  if (!judged(in_core(raft.configuration(), sight.server, sight.at - calm)) ||
+      excused("loss", !has_reliable_majority(sight)))
     return std::nullopt;
   return fmt::format("{} led term {} and was connected to a majority for {} s, but was deposed by term {}", sight.name,
                      was.term.value, calm.count() / 1'000'000'000, raft.term().value);

@@ -10,7 +10,7 @@ std::optional<std::string> Trust::saw(const Sight& sight) {
 }
 
 std::optional<std::string> Trust::committed(const Commit& commit) {
-  if (!commit.entry.bytes().contains(intruders_name)) return std::nullopt;
+  if (judged(!commit.entry.bytes().contains(intruders_name))) return std::nullopt;
   return fmt::format("entry {} came from an intruder", commit.entry.index.value);
 }
 

@@ -28,7 +28,7 @@ std::optional<std::string> objection_to(const AllocSight& sight, const JobCheck&
   for (const std::string& subject : subjects_of(sight.group, one)) {
     const auto run = sight.host.tasks().find({sight.alloc.id, subject});
     if (run == sight.host.tasks().end()) return fmt::format("task {} has not started", subject);
-    if (!run->second.ended && sight.at - run->second.runs_since < at_least(rule.grace + failing))
+    if (!run->second.ended && judged(sight.at - run->second.runs_since < at_least(rule.grace + failing)))
       return "the check's grace and limit have not been exceeded";
   }
   const auto truth = truth_of(sight, one);

@@ -103,12 +103,12 @@ std::optional<std::string> CheckVerdicts::look(const AllocSight& sight) {
     running_since_ = std::min(running_since_, sight.at);
   if (!terms) return std::nullopt;
   if (is_undecided || !*status->healthy) {
-    if (!should_be_healthy(sight, *terms, running_since_)) return std::nullopt;
+    if (judged(!should_be_healthy(sight, *terms, running_since_), "HEALTHY")) return std::nullopt;
     return fmt::format("{} is not healthy, although its checks have passed for min_healthy_time", sight.alloc.name);
   }
   if (status->timestamp != sight.wall) return std::nullopt;  // the status was set earlier or elsewhere
   const auto why = why_not_healthy(sight, *terms);
-  if (!why) return std::nullopt;
+  if (judged(!why, "HEALTHY")) return std::nullopt;
   return fmt::format("{} is healthy, although {}", sight.alloc.name, *why);
 }
 

@@ -152,7 +152,7 @@ class CutOff final : public Rule {
       const core::model::Allocation* const alloc = client_on(node)->alloc(field.value);
       if (watched == client.allocs.end() || alloc == nullptr || !watched->second.heartbeat.is_set()) continue;
       const core::Duration silence = wall(node) - watched->second.heartbeat;
-      if (const auto limit = limit_of(*alloc); limit && silence + tolerance < *limit)
+      if (const auto limit = limit_of(*alloc); limit && judged(silence + tolerance < *limit))
         return fmt::format("{} stops {} only {} s after a heartbeat, although its stop_on_client_after is {} s",
                            cluster_.name(node), promises::title_of(*alloc), whole_seconds(silence),
                            whole_seconds(*limit));
@@ -169,7 +169,7 @@ class CutOff final : public Rule {
       return std::nullopt;
     }
     if (!watched.overdue_since) watched.overdue_since = now;
-    if (now - *watched.overdue_since < time_to_act + cluster_.world().lag(node)) return std::nullopt;
+    if (judged(now - *watched.overdue_since < time_to_act + cluster_.world().lag(node))) return std::nullopt;
     return fmt::format("{} still runs {} after {} s without server contact, although its stop_on_client_after is {} s",
                        cluster_.name(node), promises::title_of(alloc), whole_seconds(silence), whole_seconds(limit));
   }

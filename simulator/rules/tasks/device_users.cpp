@@ -68,7 +68,7 @@ class DeviceUsers final : public Rule {
     // A client that has lost its data is a new node, and cannot know what its predecessor has left running.
     if (before.node_id != alloc.node_id || before.key == start.launch.key) return std::nullopt;
     const auto task = host.tasks().find(before.key);
-    if (task != host.tasks().end() && !task->second.ended && task->second.devices.contains(device))
+    if (judged(task != host.tasks().end() && !task->second.ended && task->second.devices.contains(device)))
       return fmt::format("with {}, which task {} of {} still uses", device, before.key.task, before.alloc_name);
     coverage_.reached("a device went to another allocation");
     if (std::ranges::count(alloc.preempted_allocations, before.key.alloc_id) > 0)

@@ -183,7 +183,7 @@ Rule::Wrong DnsAnswers::judge_records(NodeId node, const Query& query, const cor
       return is_named(one) && one.second.to >= recently &&
              serves(one.first.second, std::get<1>(*query.name)).value_or(true);
     };
-    if (std::ranges::none_of(instances, is_named))
+    if (judged(std::ranges::none_of(instances, is_named)))
       return fmt::format("names {}, which never served under that name", record.address.text());
     if (is_current && std::ranges::none_of(instances, is_fresh))
       return fmt::format("names {}, which stopped serving too long ago", record.address.text());

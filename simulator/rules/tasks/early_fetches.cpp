@@ -37,7 +37,7 @@ class EarlyFetches final : public Rule {
       const core::model::Allocation* const next = alloc_on(node, old->next_allocation);
       if (next == nullptr) continue;
       for (const core::model::Task& task : promises::spec_of(*next).tasks)
-        if (const std::string what = lacking(node, *next, task); !what.empty())
+        if (const std::string what = lacking(node, *next, task); judged(!what.empty()))
           return Violation{"FETCHED", signal.at,
                            fmt::format("{} is signalled, but its replacement on {} has not fetched {}",
                                        promises::title_of(*old), cluster_.name(node), what),

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "simulator/rules/jobs/rows.hpp"
+#include "simulator/rules/judging.hpp"
 #include "simulator/rules/tasks/service_facts.hpp"
 
 namespace simulator::checkers {
@@ -121,7 +122,8 @@ bool KnownServing::is_calm_since(NodeId host, TrueTime since) const {
 }
 
 bool KnownServing::is_undisturbed(NodeId client, core::Duration span) const {
-  return cluster_.counts(client) && is_calm_since(client, cluster_.world().now() - span) &&
+  return cluster_.counts(client) &&
+         !excused("a fault delays reports", !is_calm_since(client, cluster_.world().now() - span)) &&
          is_reachable(cluster_, client);
 }
 
@@ -132,7 +134,8 @@ TrueTime KnownServing::updated_at(const core::model::Allocation& alloc) const {
 }
 
 std::optional<bool> KnownServing::serves(const core::model::Allocation& alloc, core::Duration margin) const {
-  const ServingTruth truth = has_deadlines_ ? serving_truth(cluster_, alloc) : ServingTruth{};
+  const ServingTruth truth =
+      excused("the world is slow", !has_deadlines_) ? ServingTruth{} : serving_truth(cluster_, alloc);
   if (!truth.host) return std::nullopt;
   const NodeId host = *truth.host;
   const io_sim::World& world = cluster_.world();
@@ -146,7 +149,8 @@ std::optional<bool> KnownServing::serves(const core::model::Allocation& alloc, c
   const auto sight = sight_on_client(cluster_, host, alloc.id);
   if (!sight || sight->alloc.job->version != alloc.job->version || cluster_.has_left(host)) return std::nullopt;
   const auto takes = time_to_report(*sight, truth);
-  if (!takes || std::max(truth.since, updated_at(alloc)) > by - *takes || !is_calm_since(host, by - *takes))
+  if (excused("the instance has just changed", !takes || std::max(truth.since, updated_at(alloc)) > by - *takes) ||
+      excused("a fault delays reports", !is_calm_since(host, by - *takes)))
     return std::nullopt;
   return truth.serves();
 }

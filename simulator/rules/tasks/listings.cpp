@@ -77,7 +77,8 @@ std::optional<std::string> difference_of(const AllocSight& sight, const core::mo
   if (listed.size() != tags.size() || !std::ranges::all_of(tags, is_listed)) return "has the wrong tags";
   const auto& ports = sight.alloc.allocated_resources.shared.ports;
   const auto port = std::ranges::find(ports, service.port_label, &core::model::AllocatedPort::label);
-  if (port != ports.end() && port->to <= 0 && entry.at("Port").to_number<std::int32_t>() != port->value)
+  if (port != ports.end() && port->to <= 0 &&
+      judged(entry.at("Port").to_number<std::int32_t>() != port->value, "LISTED"))
     return "has the wrong port";
   return std::nullopt;
 }

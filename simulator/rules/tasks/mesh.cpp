@@ -54,7 +54,8 @@ struct MeshStart {
     if ((task.consul || group.consul) && (!is_token_of(variable("CONSUL_TOKEN"), &AclToken::task, task.name) ||
                                           secret_file("consul_token") != variable("CONSUL_TOKEN")))
       return "without its own token";
-    if (task.kind.starts_with("connect-") && !is_token_of(secret_file("si_token"), &AclToken::service, service()))
+    if (task.kind.starts_with("connect-") &&
+        judged(!is_token_of(secret_file("si_token"), &AclToken::service, service())))
       return "without the token of its service";
     if (task.kind.starts_with("connect-native:") && variable("CONSUL_HTTP_TOKEN") != secret_file("si_token"))
       return "without the token of its service in CONSUL_HTTP_TOKEN";

@@ -94,8 +94,8 @@ class PluginHarm final : public Rule {
         coverage_.reached("a node reported an unhealthy device");
       const auto raw_exec = node->drivers.find("raw_exec");
       if (raw_exec != node->drivers.end() && raw_exec->second.detected &&
-          (!raw_exec->second.healthy || !node->attributes.contains("driver.raw_exec") ||
-           node->attributes.at("driver.raw_exec") != "1"))
+          judged(!raw_exec->second.healthy || !node->attributes.contains("driver.raw_exec") ||
+                 node->attributes.at("driver.raw_exec") != "1"))
         return fmt::format("{} reports raw_exec as unavailable after a plugin's fault", node->name);
       if (Wrong wrong = judges_delays_ ? judge_delays(round.at, host, *node, waits) : Wrong()) return wrong;
     }
@@ -161,7 +161,7 @@ class PluginHarm final : public Rule {
       const auto before = waits_.find(alloc->id);
       const Wait& wait = waits[alloc->id] =
           before != waits_.end() && before->second.life == fresh.life ? before->second : fresh;
-      if (now - wait.since > max_start_delay)
+      if (judged(now - wait.since > max_start_delay))
         return fmt::format("{} needs no plugin, but {} has not started it for {}s", promises::title_of(*alloc),
                            node.name, max_start_delay.count());
     }

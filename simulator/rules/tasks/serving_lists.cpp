@@ -155,7 +155,7 @@ Rule::Wrong ServingLists::judge_instance(const List& list, const core::model::Al
   const auto serves = known_.serves(alloc, list.service, margin);
   if (!serves) return std::nullopt;
   const ServingTruth truth = serving_truth(cluster_, alloc);
-  if (*serves != is_named)
+  if (judged(*serves != is_named))
     return about(fmt::format("has {}served for {} ms", *serves ? "" : "not ",
                              (cluster_.world().now() - truth.since).count() / 1'000'000));
   const bool fails_checks = truth.status == ServingTruth::Status::checks_failing;

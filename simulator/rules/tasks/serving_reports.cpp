@@ -86,7 +86,7 @@ Rule::Wrong ServingReports::at_intervals(const Round& round) {
       continue;
     }
     const auto serves = known_.serves(*alloc);
-    if (serves && *serves != promises::is_reported_serving(committed_, *alloc))
+    if (serves && judged(*serves != promises::is_reported_serving(committed_, *alloc)))
       return fmt::format("{} on {} has {}served for {} ms, but the servers do not know it", promises::title_of(*alloc),
                          alloc->node_name, *serves ? "" : "not ",
                          (round.at - serving_truth(cluster_, *alloc).since).count() / 1'000'000);

@@ -33,7 +33,8 @@ std::optional<std::string> SingleWriter::started(NodeId node, const core::world:
           coverage_.reached("a CSI volume went to another writer");
         else
           coverage_.reached("a host volume went to another writer");
-        if (runs(other_task, other) && !(is_csi && (may_have_been_lost(other) || may_have_been_lost(writer))))
+        if (judged(runs(other_task, other)) &&
+            !excused("a lost node", is_csi && (may_have_been_lost(other) || may_have_been_lost(writer))))
           return fmt::format("{} starts on {} with the volume {}, which allocation {} on {} still writes to",
                              alloc->name, cluster_.name(node), source, other_task.alloc_id, cluster_.name(other.host));
       }

@@ -53,7 +53,7 @@ class StartedTask {
   std::string mounted_file(const std::string& target) const;
   std::vector<std::string> config_list(const char* key) const;
 
-  bool is_container() const { return task_.driver == "docker" || task_.driver == "podman"; }
+  bool is_container() const { return !launch_.image.empty(); }
   bool has_root() const { return is_container() || task_.driver == "exec" || task_.driver == "java"; }
   std::string mode() const { return group_.networks.empty() ? "" : group_.networks.front().mode; }
   bool is_in_group_network() const {
@@ -248,7 +248,8 @@ StartedTask::Fault StartedTask::wrong_variables() const {
     if (name.contains("${")) continue;
     const auto found = launch_.env.find(name);
     if (found == launch_.env.end()) return "lacks the variable " + name;
-    if (value && *value != found->second) return fmt::format("has {}={} instead of {}", name, found->second, *value);
+    if (value && judged(*value != found->second))
+      return fmt::format("has {}={} instead of {}", name, found->second, *value);
   }
   for (const auto& [name, value] : launch_.env)
     if (!may_have_more_ && !wanted_.contains(name) && (name.starts_with("NOMAD_") || name == "VAULT_TOKEN"))
@@ -278,9 +279,8 @@ StartedTask::Fault StartedTask::wrong_program() const {
 }
 
 StartedTask::Fault StartedTask::wrong_network() const {
-  const bool has_joined = task_.driver == "docker" ? launch_.network_mode.starts_with("container:") &&
-                                                         launch_.network_mode.ends_with(alloc_.id)
-                                                   : launch_.network_namespace.ends_with(alloc_.id);
+  const bool has_joined =
+      launch_.network_mode == "container:nomad_init_" + alloc_.id || launch_.network_namespace.ends_with(alloc_.id);
   if (has_joined != is_in_group_network())
     return has_joined ? "is in the group's network but should not be" : "is not in the group's network but should be";
   const std::vector<std::string> labels = config_list("ports");

@@ -25,7 +25,7 @@ std::string misplaced_secret_in(const core::world::Effect& effect, const core::c
     const auto has_password = [](const core::world::LogField& field) {
       return field.value.contains(io_sim::secret_mark);
     };
-    if (logged->message.contains(io_sim::secret_mark) || std::ranges::any_of(logged->fields, has_password))
+    if (judged(logged->message.contains(io_sim::secret_mark) || std::ranges::any_of(logged->fields, has_password)))
       return fmt::format("log line \"{}\" contains a password", logged->message);
   }
   if (const auto* const batch = core::base::get_if<core::world::DiskBatch>(&effect))

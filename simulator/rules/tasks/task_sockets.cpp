@@ -54,7 +54,7 @@ std::optional<std::string> TaskSockets::look_at(const Cluster& cluster, NodeId n
       // The client may not know yet that the task has exited.
       const bool runs = task != host.tasks().end() && !task->second.ended;
       const bool has_one = host.sockets().contains(key);
-      if (state.state == core::model::TaskRunState::running && runs && !has_one &&
+      if (state.state == core::model::TaskRunState::running && runs && !judged(has_one) &&
           !may_await_plugin(host, *alloc, name))
         return fmt::format("task {} of {} is running on {} without a Task API socket", name, alloc->name,
                            cluster.name(node));

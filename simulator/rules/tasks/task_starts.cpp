@@ -47,10 +47,10 @@ std::optional<std::string> TaskStarts::out_of_order(const Node& node, const Task
     const world::TaskKey key{alloc.id, other.name};
     if (has_hook(task, "poststop") && !has_hook(other, "poststop") && runs(tasks, key))
       return fmt::format("{} starts while {} still runs", task.name, other.name);
-    if (has_hook(task, "poststart") && !other.lifecycle && !node.started.contains(key))
+    if (has_hook(task, "poststart") && !other.lifecycle && judged(!node.started.contains(key), "ORDER"))
       return fmt::format("{} starts before {} has started", task.name, other.name);
     if (task.lifecycle || !has_hook(other, "prestart")) continue;
-    if (!(other.lifecycle->sidecar ? node.started : node.ended_well).contains(key))
+    if (judged(!(other.lifecycle->sidecar ? node.started : node.ended_well).contains(key), "ORDER"))
       return fmt::format("{} starts before {} has {}", task.name, other.name,
                          other.lifecycle->sidecar ? "started" : "ended");
   }
@@ -131,7 +131,7 @@ std::optional<Violation> TaskStarts::check(NodeId id, TrueTime at, const model::
   const auto there = node.there.find(key);
   const std::size_t ready = there == node.there.end() ? 0 : there->second.size();
   const std::size_t wanted = task->artifacts.size() + task->templates.size();
-  if (ready < wanted)
+  if (wanted > 0 && judged(ready < wanted))
     return wrong("STEPS", fmt::format("{} starts when only {} of its {} artifacts and templates are ready", task->name,
                                       ready, wanted));
   const io_sim::Host& host = cluster_.world().host(id);
@@ -144,7 +144,7 @@ std::optional<Violation> TaskStarts::check(NodeId id, TrueTime at, const model::
   const auto has_lied = [&](const core::model::Task& one) {
     const io_sim::plugins::PluginRecord* const record =
         host.plugins() == nullptr ? nullptr : host.plugins()->record(one.driver);
-    return record != nullptr && record->lies > 0;
+    return record != nullptr && excused("its plugin has lied", record->lies > 0);
   };
   if (auto what = out_of_order(node, tasks, *alloc, *group, *task);
       what && std::ranges::none_of(group->tasks, has_lied))
@@ -158,7 +158,7 @@ std::optional<Violation> TaskStarts::check(NodeId id, TrueTime at, const model::
       // A client has to believe a plugin that reports the exit of a task.
       const bool was_misled =
           other->client_terminal() && std::ranges::any_of(promises::spec_of(*other).tasks, has_lied);
-      if (any_runs(tasks, other->id) && !was_misled)
+      if (judged(any_runs(tasks, other->id), "PORTS") && !was_misled)
         return wrong("PORTS", fmt::format("port {} is still held by {}", port.second, other->name));
       coverage_.reached("a task got a port of an allocation that had ended");
     }

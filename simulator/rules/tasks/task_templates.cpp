@@ -173,7 +173,7 @@ std::optional<std::string> TaskTemplates::overdue(NodeId node, TrueTime at, File
     file.expected_since = at;
   }
   const core::Duration wait = file.spec.wait.value_or(core::model::WaitConfig{}).min.value_or(core::Duration{});
-  if (at - std::max(file.expected_since, calm_since) <= wait + template_slack) return std::nullopt;
+  if (judged(at - std::max(file.expected_since, calm_since) <= wait + template_slack)) return std::nullopt;
   return fmt::format("contains \"{}\", but the Consul keys render as \"{}\"", file.text.value_or(""), *file.expected);
 }
 

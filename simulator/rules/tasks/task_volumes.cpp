@@ -90,7 +90,7 @@ std::optional<std::string> TaskVolumes::started(NodeId id, const world::StartTas
   // The data belongs to the most recent previous allocation that ran on this node or inherited data here.
   const model::Allocation* before = client->alloc(promises::predecessor_of(*alloc));
   while (before != nullptr && !folders.contains(before->id)) before = client->alloc(before->previous_allocation);
-  if (before == nullptr || !folders.at(before->id)) return std::nullopt;
+  if (before == nullptr || judged(!folders.at(before->id))) return std::nullopt;
   return fmt::format("{} of {} starts without the previous allocation's data", task->name, alloc->name);
 }
 

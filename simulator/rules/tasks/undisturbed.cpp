@@ -39,7 +39,8 @@ std::optional<std::string> Undisturbed::judge(NodeId node, const core::world::Wr
   const auto* const group = alloc != nullptr && alloc->job ? alloc->job->find_group(alloc->task_group) : nullptr;
   const core::model::Task* const spec = group == nullptr ? nullptr : group->find_task(write.key.task);
   const auto file = host.files().find({write.key.alloc_id, write.path});
-  if (spec == nullptr || file == host.files().end() || task.has_failed_write) return std::nullopt;
+  if (spec == nullptr || file == host.files().end() || excused("a write failed", task.has_failed_write))
+    return std::nullopt;
   const auto wrong = [&](const char* what) { return fmt::format("{} of {} {}", write.path, alloc->name, what); };
   if (file->second == write.bytes) return wrong("was rewritten with the same contents while its task was running");
   for (const core::model::Template& one : spec->templates)
@@ -61,7 +62,7 @@ std::optional<Violation> Undisturbed::saw(NodeId node, TrueTime at, const core::
     const auto* const write = core::base::get_if<core::world::WriteTaskFile>(&effect);
     if (write == nullptr) continue;
     open_writes_[{node, write->token}] = write->key;
-    if (const auto wrong = judge(node, *write))
+    if (const auto wrong = judge(node, *write); judged(wrong.has_value()))
       return Violation{"UNDISTURBED", at, fmt::format("on {}: {}", cluster_.name(node), *wrong), node};
   }
   return std::nullopt;

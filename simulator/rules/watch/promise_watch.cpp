@@ -18,9 +18,6 @@ promises::Terms terms_of(const Cluster& cluster, const Scenario& scenario, std::
   const auto& server = cluster.plan(first).config->server;
   const auto ttl_by_rate = std::chrono::duration_cast<core::Duration>(
       1s * (static_cast<double>(cluster.clients()) / server.max_heartbeats_per_second));
-  const auto sets_clocks = [](const auto& entry) { return core::base::holds_alternative<ClockChange>(entry.action); };
-  const bool clocks_jump =
-      std::ranges::any_of(scenario.timeline, sets_clocks) || std::ranges::any_of(scenario.nemeses, sets_clocks);
   const auto upgrades = [](const auto& entry) { return core::base::holds_alternative<Upgrade>(entry.action); };
   const auto drifted =
       std::chrono::duration_cast<core::Duration>(scenario.clocks.drift.high * (scenario.until + scenario.settle));
@@ -30,7 +27,7 @@ promises::Terms terms_of(const Cluster& cluster, const Scenario& scenario, std::
   const core::Duration queue =
       computation >= 1min ? scenario.until + scenario.settle
                           : core::Duration(std::chrono::floor<std::chrono::seconds>(queued_computations * computation));
-  return {.clock_error = clocks_jump ? core::Duration(1000h) : 1s + 2 * (scenario.clocks.offset + drifted),
+  return {.clock_error = 1s + 2 * (scenario.clocks.offset + drifted),
           .decision_age = 70s,  // the broker times an evaluation out after a minute
           .patience = scenario.workload.value_or(WorkloadPlan{}).within + queue,
           .silence = std::max<core::Duration>(
@@ -90,6 +87,8 @@ void PromiseWatch::asked(const std::string& target) {
 }
 
 void PromiseWatch::handled(NodeId node, TrueTime, const core::world::Event& event, const core::world::Effects&) {
+  promises_.allow_clock_error(std::chrono::seconds(1) +
+                              2 * std::chrono::abs(cluster_.world().clock_reading(node).wall - wall()));
   if (const auto* const request = core::base::get_if<core::world::ApiRequested>(&event);
       request && request->method != "GET")
     asked(request->target);
@@ -186,7 +185,7 @@ promises::Hosts::PluginFaults PromiseWatch::plugin_faults(const core::model::All
     if (const io_sim::plugins::PluginRecord* const record = plugins->record(name);
         record != nullptr && record->faults > 0)
       worst = std::max(worst, record->lies > 0 ? PluginFaults::lied : PluginFaults::failed);
-  return worst;
+  return excused("its plugin has failed", worst != PluginFaults::none) ? worst : PluginFaults::none;
 }
 
 // Whether there was no fault and no leader change since the last call.

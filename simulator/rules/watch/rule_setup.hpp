@@ -5,6 +5,7 @@
 
 #include "simulator/rules/checker.hpp"
 #include "simulator/rules/coverage/coverage.hpp"
+#include "simulator/rules/jobs/past.hpp"
 #include "simulator/rules/raft/durable_log.hpp"
 #include "simulator/scenario/scenario.hpp"
 
@@ -25,6 +26,7 @@ struct RuleSetup {
   const History* history = nullptr;               // set by the row SMSAFE for the rows after it
   const KnownServing* known_serving = nullptr;    // of the region
   const core::state::State* committed = nullptr;  // the region's state after its newest committed command
+  const promises::Past* past = nullptr;
 };
 
 }  // namespace simulator::checkers

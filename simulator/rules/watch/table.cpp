@@ -10,6 +10,7 @@
 #include "simulator/rules/cluster/node_facts.hpp"
 #include "simulator/rules/cluster/node_identities.hpp"
 #include "simulator/rules/cluster/node_state.hpp"
+#include "simulator/rules/cluster/peers.hpp"
 #include "simulator/rules/cluster/readable.hpp"
 #include "simulator/rules/cluster/root_keys.hpp"
 #include "simulator/rules/cluster/shared.hpp"
@@ -121,6 +122,8 @@ constexpr RuleRow cluster_rows[] = {
     {"HEAL", "A leader without a majority steps down.", Scope::cluster, rule_from<Reach, &RuleSetup::servers>},
     {"ACK", "Acknowledged entries are the leader's, and are on the follower's disk.", Scope::region,
      rule_from<Matches, &RuleSetup::disks>},
+    {"PEERS", "Servers are promoted and removed as autopilot's settings say.", Scope::region,
+     [](RuleSetup& setup) { return make_peers(*setup.cluster, setup.region, *setup.past); }},
     // Only in `nomad-sim raft`, which sees Raft's messages
     {"VOTE", "Servers vote, campaign and change terms exactly when they should."},
     {"READINDEX", "A read is confirmed by a quorum's replies to later heartbeats."},
@@ -222,7 +225,7 @@ constexpr RuleRow cluster_rows[] = {
     {"ACCESS", "A caller sees and does exactly what its token allows at that moment."},
     {"COMMAND", "Operator commands succeed on a healthy cluster."},
     {"EXPECT", "The scenario's `expect` entries hold."},
-    {"CHECK", "No internal assertion fails."},
+    {"CHECK", "No internal assertion fails, and no agent logs an internal error."},
 };
 
 // Names from earlier releases, each with a rule that now makes its checks.

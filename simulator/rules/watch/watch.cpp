@@ -35,6 +35,7 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
                     &health_, &disk_logs_, &coverage_, [this](const Commit& commit) { committed(commit); }};
     setup.known_serving = &jobs(region).known_serving();
     setup.committed = &jobs(region).promises().state();
+    setup.past = &jobs(region).promises().past();
     RuleSet out;
     for (const RuleRow& row : all_rules())
       if (auto rule = row.scope == scope ? row.make(setup) : nullptr) out.add(row.name, std::move(rule));
@@ -116,6 +117,11 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
   const Handled step{node, at, event, effects, faults_.felt(at)};
   coverage_.set_under_faults(step.has_faults);
   event_points_.handled(node, cluster_.is_server(node), event, effects);
+  for (const core::world::Effect& effect : effects)
+    if (const auto* line = core::base::get_if<core::world::Logged>(&effect);
+        line && line->level == core::world::LogLevel::error &&
+        judged(line->message.starts_with("internal error") || line->module == "nomad.fsm", "CHECK"))
+      note("CHECK", node, cluster_.name(node) + " logs: " + line->message);
   // Every region is told, because a request may be forwarded to any of them.
   for (const auto& region : jobs_) region->handled(node, at, event, effects);
   if (cluster_.is_server(node)) {
@@ -143,6 +149,7 @@ void Watch::look_at_server(NodeId node, TrueTime at, const core::world::Event& e
   const bool closed = core::base::holds_alternative<core::world::StreamClosed>(event);
   const Sight sight{node,         node, cluster_.name(node), now.life,          disk_number, at,
                     server->id(), raft, server->state(),     hand_overs_[node], closed};
+  if (!disk_logs_[node]->reads_back()) note("DURABLE", node, sight.name + " has a log that its disk no longer holds");
   server_points_.saw(sight);
   ask(Hook::saw, &Rule::saw, sight, node);
   state::State& known = known_[cluster_.region_of(node)];

@@ -10,6 +10,7 @@
 #include "simulator/mutants/known_bugs.hpp"
 #include "simulator/search/build_id.hpp"
 #include "simulator/search/shards/messages.hpp"
+#include "simulator/search/subject.hpp"
 
 namespace simulator::shards {
 namespace {
@@ -55,7 +56,8 @@ std::expected<void, std::string> work(const std::string& request_file, std::FILE
     return std::unexpected(fmt::format("this build does not have the known bug {}", request->mutant));
   print_now(out, build_line(build));
   Files files(request->files);
-  auto scenario = load_scenario(request->scenario, files);
+  const auto* const world = request->files.empty() ? search::find_small_world(request->scenario) : nullptr;
+  auto scenario = world != nullptr ? search::Subject(*world, 0).scenario : load_scenario(request->scenario, files);
   if (!scenario) return std::unexpected(scenario.error());
   if (!print_now(out, result_line(run_shard(*request, std::move(*scenario), out))))
     return std::unexpected(std::string("cannot write the result"));

@@ -58,6 +58,7 @@ const Command* named_late(const std::vector<std::string>& arguments) {
 const std::vector<Command>& all() {
   static const std::vector<Command> table{
       {"run", "run scenarios from seeds and check every invariant", run},
+      {"hunt", "search all worlds and scenarios for failures, with fresh seeds", hunt},
       {"try", "play a deployment, an update, a drain and a lost node with one job file", try_job},
       {"replay", "replay a failed run or a recording from `nomad agent -record`", replay},
       {"rehearse", "simulate changes or failures on a copy of a real cluster and report the impact", rehearse_story},

@@ -38,6 +38,7 @@ int refuse(std::string_view command, std::string_view error);
 
 // One file each.
 int run(const Invocation& invocation);
+int hunt(const Invocation& invocation);
 int replay(const Invocation& invocation);
 int rehearse_story(const Invocation& invocation);  // in simulator/tools/rehearse
 int try_job(const Invocation& invocation);         // in simulator/tools/try

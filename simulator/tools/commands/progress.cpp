@@ -28,7 +28,7 @@ std::string points_text(const search::Hunted& so_far) {
   std::set<std::string_view> reached;
   for (const search::Tally& tally : so_far.tallies)
     for (const auto& [name, runs] : tally.reached)
-      if (runs > 0) reached.insert(name);
+      if (runs > 0 && tally.virtual_seconds > 0) reached.insert(name);
   return fmt::format("{} of {} points", reached.size(), coverage::point_count);
 }
 

@@ -30,25 +30,6 @@ std::string parse_seed(const std::string& text, RunSettings& into) {
   return "";
 }
 
-// A folder stands for the scenarios in it, by name.
-std::expected<std::vector<std::string>, std::string> scenario_files(const std::vector<std::string>& named) {
-  std::vector<std::string> out;
-  for (const std::string& name : named) {
-    std::error_code error;
-    if (!fs::is_directory(name, error)) {
-      out.push_back(name);
-      continue;
-    }
-    std::vector<std::string> found;
-    for (const fs::directory_entry& entry : fs::directory_iterator(name, error))
-      if (entry.path().extension() == ".yaml") found.push_back(entry.path().string());
-    if (found.empty()) return std::unexpected(fmt::format("{}: this folder contains no scenario files (*.yaml)", name));
-    std::sort(found.begin(), found.end());
-    out.insert(out.end(), found.begin(), found.end());
-  }
-  return out;
-}
-
 void print_numbers(const RunResult& result, std::FILE* told) {
   const double seconds = static_cast<double>(result.virtual_time.count()) / 1e9;
   fmt::print(told, "  {} servers, {} clients; {} events; {} committed, {} placed, {}, {} down\n", result.servers,
@@ -166,6 +147,25 @@ std::string check_branching(const RunSettings& settings, const std::vector<Scena
 }
 
 }  // namespace
+
+// A folder stands for the scenarios in it, by name.
+std::expected<std::vector<std::string>, std::string> scenario_files(const std::vector<std::string>& named) {
+  std::vector<std::string> out;
+  for (const std::string& name : named) {
+    std::error_code error;
+    if (!fs::is_directory(name, error)) {
+      out.push_back(name);
+      continue;
+    }
+    std::vector<std::string> found;
+    for (const fs::directory_entry& entry : fs::directory_iterator(name, error))
+      if (entry.path().extension() == ".yaml") found.push_back(entry.path().string());
+    if (found.empty()) return std::unexpected(fmt::format("{}: this folder contains no scenario files (*.yaml)", name));
+    std::sort(found.begin(), found.end());
+    out.insert(out.end(), found.begin(), found.end());
+  }
+  return out;
+}
 
 int run(const Invocation& invocation) {
   RunSettings settings{.program = invocation.program};

@@ -44,4 +44,7 @@ int run_campaign(const RunSettings& settings, const std::vector<Scenario>& scena
 std::string keep_failure(const RunSettings& settings, const Scenario& scenario, const RunResult& failed,
                          const std::atomic<bool>* interrupted = nullptr);
 
+/// Replaces each folder with its scenario files.
+std::expected<std::vector<std::string>, std::string> scenario_files(const std::vector<std::string>& named);
+
 }  // namespace simulator::commands

@@ -35,8 +35,9 @@ const SmallWorld gossip_world{
     .name = "gossip",
     .about =
         "Run random histories on gossip pools of 3 to 8 members: starts, kills, leaves, forced leaves,\n"
-        "partitions, packet loss and pauses. LEFT and NOFALSE are checked throughout. VIEW, RATE and LEFT\n"
-        "are checked after the faults end. A failing history is minimised.",
+        "restarts, partitions, cut links, packet loss and pauses. LEFT, NOFALSE and the time to detect a\nfailure are "
+        "checked throughout. VIEW, RATE and LEFT "
+        "are checked after the faults end.\nA failing history is minimised.",
     .product = "",
     .default_seeds = 200,
     .default_steps = 12,

@@ -4,7 +4,9 @@ namespace simulator::worlds {
 namespace {
 
 Outcome play_jobs(io_sim::Choices& choices, std::size_t max_steps, Detail detail) {
-  quick::Played played = quick::play(choices, max_steps, {}, detail);
+  generated::Mix mix;
+  if (choices.stream("focus", "dense").below(4) == 3) mix.with.emplace_back("dense");
+  quick::Played played = quick::play(choices, max_steps, mix, detail);
   Outcome out{.story = std::move(played.story),
               .hash = played.hash,
               .steps = played.steps,

@@ -122,7 +122,7 @@ void ModelAlloc::plan_verdict(core::Now now) {
   const bool uses_checks = (is_deployed ? group().update->health_check : migrate.health_check) == "checks";
   const core::Instant healthy_at = (uses_checks ? now.instant : watched_since_) + minimum;
   will_be_healthy_ = (!uses_checks || passes_checks(report_)) && healthy_at < watched_since_ + maximum &&
-                     behaviour_.ends_after.value_or(maximum) > minimum;
+                     behaviour_.ends_after.value_or(maximum) >= minimum;
   verdict_at_ = will_be_healthy_ ? healthy_at : watched_since_ + maximum;
 }
 
@@ -161,7 +161,7 @@ void ModelAlloc::wake(core::Now now) {
     }
   }
   if (check_at_ <= now.instant) run_checks(now);
-  if (verdict_at_ <= now.instant && verdict_at_ < ends_at_) set_health(now, will_be_healthy_);
+  if (verdict_at_ <= now.instant && verdict_at_ <= ends_at_) set_health(now, will_be_healthy_);
   if (ends_at_ <= now.instant) end(now);
 }
 

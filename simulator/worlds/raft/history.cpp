@@ -264,7 +264,8 @@ class RaftStep {
   void invalid_input() {
     if (cluster_.raft(server_) == nullptr) return;
     bench_.tell(id(server_) + " receives invalid messages");
-    if (const auto what = find_accepted_invalid_input(*cluster_.raft(server_), cluster_.now()))
+    if (const auto what = find_accepted_invalid_input(*cluster_.raft(server_), cluster_.now());
+        judged(what.has_value(), "INPUT"))
       cluster_.invariants().fell("INPUT", fmt::format("{} does not ignore {}", id(server_), *what));
   }
 

@@ -31,8 +31,8 @@ Wrong Commits::check(const View& view) {
     if (index <= entries_.size()) {
       const Kept& kept = entries_[index - 1];
       const bool has_same_bytes = kept.entry.payload == entry.payload || kept.entry.bytes() == entry.bytes();
-      if (!has_same_bytes || kept.entry.term != entry.term || kept.entry.index != entry.index ||
-          kept.entry.kind != entry.kind)
+      if (judged(!has_same_bytes || kept.entry.term != entry.term || kept.entry.index != entry.index ||
+                 kept.entry.kind != entry.kind))
         return fmt::format(
             "at index {}, {} committed a {} entry of term {}, but {} had committed a {} entry of term {}", index,
             view.name, core::describe::text_of(entry.kind), entry.term.value, kept.server,
@@ -78,7 +78,7 @@ Wrong Complete::check(const View& view, const Commits& commits) {
   if (index < view.raft.log().first_index()) return std::nullopt;
   // The same term at the last index: then LOGMATCH vouches for all before it.
   const auto term = view.raft.log().term_at(index);
-  if (term == commits.term_at(index)) return std::nullopt;
+  if (judged(term == commits.term_at(index))) return std::nullopt;
   return fmt::format("{} leads term {}, but at index {}, where an entry of term {} was committed, its log has {}",
                      view.name, view.raft.term().value, index.value, commits.term_at(index).value,
                      term ? fmt::format("an entry of term {}", term->value) : "none");
@@ -92,7 +92,7 @@ Wrong Immutable::check(const View& view, const Commits& commits) {
     return index < log.first_index() || log.term_at(index) == commits.term_at(index);
   };
   // The same term at the last index: then LOGMATCH vouches for all before it.
-  if (kept.index != core::raft::Index{} && !committed_here(kept.index)) {
+  if (kept.index != core::raft::Index{} && !judged(committed_here(kept.index))) {
     const auto term = log.term_at(kept.index);
     return fmt::format("{} had committed index {} of term {} on its disk, but now has {} at that index", view.name,
                        kept.index.value, commits.term_at(kept.index).value,
@@ -110,7 +110,7 @@ Wrong Prefix::check(const View& view) {
   const std::uint64_t applied = view.applied;
   const std::uint64_t commit = raft.commit_index().value;
   const std::uint64_t last = raft.last_index().value;
-  if (base <= commit && applied <= commit && commit <= last) return std::nullopt;
+  if (judged(base <= commit && applied <= commit && commit <= last)) return std::nullopt;
   return fmt::format("the indexes of {} are inconsistent: snapshot {}, applied {}, committed {}, last log entry {}",
                      view.name, base, applied, commit, last);
 }

@@ -53,7 +53,7 @@ Wrong Durable::wrong_belief(const View& view, const Disks& disks) {
   raft::Index& checked = seen_[view.server].checked;
   const raft::Index durable = std::min(raft.durable_index(), raft.last_index());
   for (raft::Index at = durable; at > checked && at >= raft.log().first_index(); --at.value)
-    if (const raft::Term term = raft.log().at(at).term; !disks.holds(view.server, at, term))
+    if (const raft::Term term = raft.log().at(at).term; judged(!disks.holds(view.server, at, term)))
       return fmt::format("{} treats index {} of term {} as durable, but a power loss would lose that entry", view.name,
                          at.value, term.value);
   checked = durable;

@@ -26,7 +26,7 @@ Wrong Elect::check(const View& view) {
   if (!raft.is_leader()) return std::nullopt;
   const auto [place, is_new] = leaders_.try_emplace(raft.term(), view.name);
   if (!is_new) {
-    if (place->second == view.name) return std::nullopt;
+    if (judged(place->second == view.name)) return std::nullopt;
     return fmt::format("{} and {} both lead term {}", place->second, view.name, raft.term().value);
   }
   memory_ += hash_of_fact(rule, raft.term().value, view.name);

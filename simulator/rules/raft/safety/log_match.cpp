@@ -60,7 +60,7 @@ Wrong LogMatch::check(const View& view) {
     if (found == nullptr) memory_ += hasher.value();
     if (found == nullptr)
       known_[index - 1].push_back({entry.term, hasher.value(), view.server});
-    else if (found->chain != hasher.value())
+    else if (judged(found->chain != hasher.value()))
       return fmt::format("the logs of {} and {} both have an entry of term {} at index {}, but differ at or before it",
                          view.name, logs_[found->server].name, entry.term.value, index);
   }

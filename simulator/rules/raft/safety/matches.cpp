@@ -22,7 +22,7 @@ Wrong Matches::check(const View& view, const Disks& disks) {
     const auto term = view.raft.log().term_at(peer.match());
     const bool holds = term ? disks.holds(follower, peer.match(), *term)
                             : peer.match() <= std::min(view.raft.last_index(), std::max(disk.last, disk.snapshot));
-    if (!holds)
+    if (judged(!holds))
       return fmt::format("{} has match index {} for {}, whose disk does not hold that entry", view.name,
                          peer.match().value, peer.id.get());
   }

@@ -9,7 +9,7 @@ namespace simulator::raft_rules {
 
 Wrong Mono::within_a_life(const Seen& seen, const View& view) {
   const core::raft::Raft& raft = view.raft;
-  if (raft.term() < seen.term)
+  if (judged(raft.term() < seen.term))
     return fmt::format("the term of {} decreased from {} to {}", view.name, seen.term.value, raft.term().value);
   if (raft.term() == seen.term && seen.vote && raft.vote() != seen.vote)
     return fmt::format("{} votes for {} and {} in term {}", view.name, *seen.vote, raft.vote().value_or("nobody"),

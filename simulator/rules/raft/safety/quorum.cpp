@@ -40,7 +40,7 @@ Wrong Quorum::check_commit(const View& view, const Disks& disks) {
         if (configuration.is_voter(seen_[server].id) && disks.holds(server, at, term)) ++copies;
       return 2 * copies > configuration.voters();
     };
-    if (!has_quorum(seen_[view.server].configuration) && !has_quorum(raft.configuration()))
+    if (!has_quorum(seen_[view.server].configuration) && judged(!has_quorum(raft.configuration())))
       return fmt::format("{} committed index {} of term {}, which only {} of the {} voters have on disk", view.name,
                          at.value, term.value, copies, raft.configuration().voters());
   }

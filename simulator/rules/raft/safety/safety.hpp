@@ -31,6 +31,7 @@ struct Safety {
   std::optional<checkers::Violation> check(const View& view, const Disks& disks) {
     std::optional<checkers::Violation> out;
     const auto ask = [&]<class Check>(Check& one, const auto&... more) {
+      const Judging judging(Check::rule);
       if (Wrong wrong = out ? std::nullopt : one.check(view, more...)) out = {Check::rule, {}, std::move(*wrong)};
     };
     ask(mono);

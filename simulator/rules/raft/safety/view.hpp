@@ -7,6 +7,7 @@
 
 #include "core/describe/hash.hpp"
 #include "core/raft/raft.hpp"
+#include "simulator/rules/violation.hpp"
 
 namespace simulator::raft_rules {
 

@@ -113,7 +113,7 @@ struct Step {
   /// Keeps the first failure. The server is the subject of `what`.
   void fail(const char* rule, const std::string& what) const;
   void require(bool holds, const char* rule, const char* what) const {
-    if (!holds) fail(rule, what);
+    if (!judged(holds, rule)) fail(rule, what);
   }
 };
 

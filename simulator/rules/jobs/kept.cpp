@@ -1,0 +1,43 @@
+// KEPT: what an operator has set stays set until an operator changes it.
+#include "simulator/rules/jobs/list.hpp"
+
+namespace simulator::promises {
+namespace {
+
+struct Kept final : Promise {
+  using Promise::Promise;
+
+  Wrong changed(const Change& change) override {
+    Wrong wrong;
+    const auto keep = [&](bool changes, const char* what, const char* route, const std::string& id = "") {
+      if (changes && !judged(past_.is_requested(route + id + '*'))) wrong = what + id + " changes without a request";
+    };
+    for (const auto& [before, after] : change.nodes)
+      if (before && after && before->scheduling_eligibility == model::Eligibility::ineligible &&
+          !past_.has_left(after->id))
+        keep(after->scheduling_eligibility == model::Eligibility::eligible, "the eligibility of ", "/v1/node/",
+             after->id);
+    // A failed deployment may revert its job.
+    for (const auto& [before, after] : change.jobs)
+      if (before && after && change.deployments.empty())
+        keep(before->stop != after->stop || before->version != after->version, "a job", "/v1/job");
+    for (const auto& [before, after] : change.deployments)
+      if (before && after && before->status == model::DeploymentStatus::paused)
+        keep(after->status == model::DeploymentStatus::running, "the pause of ", "/v1/deployment/pause/", after->id);
+    for (const auto& [before, after] : change.variables)
+      if (before) keep(!after, "the variable ", "/v1/var/", before->path);
+    const std::uint64_t configured = change.before.scheduler_config().modify_index;
+    keep(configured > 0 && configured != change.after.scheduler_config().modify_index, "the scheduler's configuration",
+         "/v1/operator/");
+    if (const auto before = change.before.autopilot())
+      keep(before->modify_index != change.after.autopilot()->modify_index, "autopilot's configuration",
+           "/v1/operator/");
+    return wrong;
+  }
+};
+
+}  // namespace
+
+std::unique_ptr<Promise> make_kept(const Terms& terms, const Past& past) { return std::make_unique<Kept>(terms, past); }
+
+}  // namespace simulator::promises
