@@ -22,5 +22,6 @@ until: 220s
 settle: 5m
 expect:
   - {always: job full running >= 3, from: 60s, to: 158s}
+  - {always: job full running <= 2, from: 190s, to: 199s}
   - {job: full, running: 3}
 require: [a leader died]

@@ -38,6 +38,7 @@ void GossipPool::boot(std::size_t i) {
   config.profile = profile_;
   config.merge_rule = MergeRule::nomad_servers_only;
   config.tags = {{"role", "nomad"}, {"port", "4647"}, {"build", "1.6.5"}, {"id", name(i)}};
+  if (lives_[i] > 0) config.tags["life"] = std::to_string(lives_[i]);
   members_ever_ = std::max(members_ever_, i + 1);
   invariants_.started(name(i));
   invariants_.disturbed(name(i), now);
@@ -361,6 +362,7 @@ bool GossipPool::sees_the_truth(std::size_t i) const {
     const core::gossip::Member* found = seen.find(name(other));
     const bool alive = found != nullptr && found->status == MemberStatus::alive;
     if (alive != members_.contains(other)) return false;
+    if (alive && found->tags() != members_.at(other)->members().find(name(other))->tags()) return false;
   }
   return true;
 }

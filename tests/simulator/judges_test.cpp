@@ -68,7 +68,11 @@ struct ModelBeside : Visitor {
       const bool awaits_restart = real->client_status == core::model::ClientStatus::pending;
       EXPECT_TRUE(awaits_restart || model.report().client_status == real->client_status)
           << testing::PrintToString(tasks[0].env);
-      EXPECT_EQ(model.report().health(), real->health()) << real->job->type << testing::PrintToString(tasks[0].env);
+      // A real check first runs after a random delay, which decides the health of a task that lives a few seconds.
+      const bool is_random =
+          !promises::spec_of(*real).services.empty() && generated::behaviour_of(tasks[0].env).ends_after == 6s;
+      EXPECT_TRUE(is_random || model.report().health() == real->health())
+          << real->job->type << testing::PrintToString(tasks[0].env);
       ++compared[real->client_status];
       return true;
     });

@@ -4,6 +4,12 @@
 namespace simulator::promises {
 namespace {
 
+bool has_stable_version(const State& state, const model::Job& job) {
+  bool found = false;
+  state.job_versions(job.namespace_, job.id, [&](const auto& version) { return !(found = version->stable); });
+  return found;
+}
+
 struct Kept final : Promise {
   using Promise::Promise;
 
@@ -21,6 +27,10 @@ struct Kept final : Promise {
     for (const auto& [before, after] : change.jobs)
       if (before && after && change.deployments.empty())
         keep(before->stop != after->stop || before->version != after->version, "a job", "/v1/job");
+    for (const auto& [before, after] : change.jobs)
+      if (before && after && before->version != after->version && has_stable_version(change.before, *after) &&
+          !has_stable_version(change.after, *after))
+        return "job " + after->id + " loses its last stable version";
     for (const auto& [before, after] : change.deployments)
       if (before && after && before->status == model::DeploymentStatus::paused)
         keep(after->status == model::DeploymentStatus::running, "the pause of ", "/v1/deployment/pause/", after->id);
