@@ -7,6 +7,7 @@
 
 #include "core/model/stop_reason.hpp"
 #include "core/scheduler/roster.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::scheduler {
 namespace {

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
+#include "core/model/serving.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/scheduler/balance.hpp"
 #include "core/scheduler/late_update.hpp"

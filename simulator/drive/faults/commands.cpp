@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "simulator/drive/faults/director.hpp"
+#include "simulator/rules/judging.hpp"
 #include "simulator/rules/sound.hpp"
 #include "simulator/scenario/cli_words.hpp"
 #include "simulator/scenario/lacks.hpp"

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "core/model/serving.hpp"
 #include "core/scheduler/rollout.hpp"
 #include "core/scheduler/roster.hpp"
 #include "core/scheduler/scale_in.hpp"

@@ -1,4 +1,5 @@
 #include "simulator/rules/tasks/check_restarts.hpp"
+#include "simulator/rules/judging.hpp"
 
 #include <algorithm>
 

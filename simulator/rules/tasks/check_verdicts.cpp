@@ -1,4 +1,5 @@
 #include "simulator/rules/tasks/check_verdicts.hpp"
+#include "simulator/rules/judging.hpp"
 
 #include <algorithm>
 #include <deque>

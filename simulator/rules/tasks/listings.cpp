@@ -1,4 +1,5 @@
 #include "simulator/rules/tasks/listings.hpp"
+#include "simulator/rules/judging.hpp"
 
 #include <algorithm>
 #include <utility>
