@@ -9,8 +9,8 @@
 namespace simulator::search {
 
 inline Points points_of(const RunResult& result) {
-  Points out = result.situations;
-  if (result.servers == 0) return out;
+  if (!result.situations.empty()) return result.situations;
+  Points out;
   for (std::size_t place = 0; place < coverage::point_count; ++place)
     out.emplace(coverage::points[place], result.coverage.count_at(place));
   return out;

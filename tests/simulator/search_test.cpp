@@ -425,8 +425,8 @@ TEST(Hunt, GoesOnOrStopsAtTheFirstFailure) {
 
 TEST(Hunt, ProgressCountsAPointOnceHoweverManyScenariosReachedIt) {
   Hunted so_far;
-  so_far.tallies = {{.scenario = "a", .reached = {{"one", 3}, {"two", 0}, {"three", 1}}},
-                    {.scenario = "b", .reached = {{"one", 1}, {"two", 0}, {"three", 0}}}};
+  so_far.tallies = {{.scenario = "a", .virtual_seconds = 1, .reached = {{"one", 3}, {"two", 0}, {"three", 1}}},
+                    {.scenario = "b", .virtual_seconds = 1, .reached = {{"one", 1}, {"two", 0}, {"three", 0}}}, {.scenario = "a fast world", .reached = {{"a situation", 1}}}};
   EXPECT_EQ(commands::points_text(so_far), "2 of " + std::to_string(coverage::point_count) + " points");
 }
 

@@ -200,6 +200,7 @@ TEST(Pool, EachCountsWhatItDoesAndSees) {
 TEST(Pool, ALoneMemberSleeps) {
   ToyPool pool(1);
   pool.start(0);
+  pool.run_for(1s);  // it writes its snapshot
   EXPECT_EQ(pool.at(0).deadline(), Instant::never());
   pool.tell(0, LeaveRequested{});
   EXPECT_TRUE(pool.gone.contains(0));
