@@ -103,6 +103,8 @@ const drivers::Abilities& Task::abilities() const {
 void Task::update(const model::Task& spec) {
   spec_ = &spec;
   runner_.update(runner_config(facilities_, placement_, spec));
+  // A task that is still being prepared starts with the new variables.
+  if (prepared_ && !is_running()) prepared_->env.provide(place(), {});
   if (!prepared_ || !is_running()) return;
   // Services are updated in place and may now refer to different secrets.
   const std::size_t before = remembered_.size();

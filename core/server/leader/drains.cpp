@@ -63,17 +63,22 @@ void Drains::wake(Now now, Effects& effects) {
   for (const std::string& id : draining_)
     if (auto node = leader_.state().node(id); node && node->drain_strategy && look(now, *node, moves, services))
       drained.push_back(std::move(node));
+  // An update's plan may be on its way into the log. From the level of restart turns on, the state passes over marks
+  // that were chosen without it. Below that level, the choice must wait.
+  const bool is_guarded =
+      leader_.state().level().level >= level_of_restart_turns && leader_.knows(level_of_restart_turns);
+  if (!is_guarded && !services.empty() && leader_.is_taking_instances()) {
+    services.clear();
+    look_at_ = std::min(look_at_, now.instant + gathering_window);
+  }
   for (const JobKey& job : services) {
     std::string key = state::job_key(job.first, job.second);
     if (waiting_.contains(key) || !drained.empty()) continue;  // the end of a drain causes another look
     move_some(job, moves);
     if (!moves.jobs.contains(job)) waiting_.insert(std::move(key));
   }
-  // A rolling restart or a rebalance may have a proposal in flight. Neither exists below their level, and a drain that
-  // ends now could not repeat a move that was passed over.
-  if (leader_.state().level().level >= level_of_restart_turns && leader_.knows(level_of_restart_turns) &&
-      drained.empty())
-    moves.command.chosen_at_index = leader_.state().index();
+  // A drain that ends now could not repeat a move that was passed over.
+  if (is_guarded && drained.empty()) moves.command.chosen_at_index = leader_.state().index();
   // Propose the migrations first, because a new leader ignores nodes whose drain has completed.
   propose_moves(now, std::move(moves), effects);
   for (const auto& node : drained) end_drain(now, *node, node->drain_strategy->is_over(now.wall), effects);

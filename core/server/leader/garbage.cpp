@@ -41,6 +41,10 @@ bool is_needed(const state::State& state, const model::Allocation& alloc, const 
   if (job->is_system() && alloc.desired_transition.has_restart_turn() && !alloc.server_terminal() &&
       alloc.next_allocation.empty() && !scheduler::is_older(alloc, *job))
     return true;
+  // Only a failed successor shows why its predecessor still runs.
+  const auto kept = alloc.handover && !alloc.server_terminal() ? state.alloc(alloc.handover->from) : nullptr;
+  if (kept != nullptr && !kept->terminal() && alloc.next_allocation.empty() && !scheduler::is_older(alloc, *job))
+    return true;
   const auto deployment = state.deployment(alloc.deployment_id);
   return deployment != nullptr && deployment->active();
 }

@@ -154,6 +154,10 @@ json::array problems_of(const Survey& survey, const json::value& job, const json
     if (passes_filter("memory in DimensionExhausted", metrics) && passing(problems, "Cause contains memory").empty())
       out.back().as_object()["Cause"] = "a sentence about memory";
   }
+  const bool is_drained = std::ranges::any_of(survey.of_job("allocation", job), [&](const json::value& alloc) {
+    return at(alloc, "DesiredStatus") == "run" && at(survey.find("node", text_at(alloc, "NodeID")), "Drain") == true;
+  });
+  if (is_drained && !passing(problems, "Kind == \"drain-blocked\"").empty()) add("drain-blocked", "warning");
   if (at(shown, "Health") == "held") add("held", "warning");
   return ordered_like(at(shown, "Problems"), out);
 }

@@ -76,7 +76,7 @@ class HealthVerdicts final : public Promise {
     const model::TaskGroup& group = spec_of(alloc);
     if (health_of(alloc) == false) {
       const bool has_ended = std::ranges::any_of(alloc.task_states, [](const auto& task) {
-        return task.second.state == model::TaskRunState::dead || task.second.restarts > 0;
+        return task.second.state == model::TaskRunState::dead || task.second.failed || task.second.restarts > 0;
       });
       const bool may_be = has_ended || alloc.client_terminal() ||
                           may_be_over(now, WallTime{alloc.create_time}, group.update->healthy_deadline);

@@ -383,7 +383,8 @@ void Scheduling::apply_next_plan(Now now, Effects& effects) {
       done->alloc_index = outcome.index;
       plan_done(at, run, *done, out);
     };
-    leader_.propose(now, std::move(command), {.then = then}, effects);
+    leader_.propose(now, std::move(command),
+                    {.then = then, .takes_instances = scheduler::takes_instances(leader_.state(), plan)}, effects);
   }
 }
 
