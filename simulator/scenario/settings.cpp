@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <iterator>
 #include <optional>
 
@@ -13,6 +12,7 @@
 #include "agent/config/load.hpp"
 #include "agent/config/merge.hpp"
 #include "agent/config/validate.hpp"
+#include "core/base/text.hpp"
 #include "core/describe/text.hpp"
 #include "core/template/text.hpp"
 #include "simulator/scenario/reading.hpp"
@@ -89,19 +89,6 @@ bool is_idle(const std::string& path, const std::string& key) {
                              [&](std::string_view idle) { return core::templates::matches_pattern(key, idle); });
 }
 
-std::optional<std::int64_t> integer(std::string_view text) {
-  std::int64_t out = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, out);
-  return error == std::errc{} && stopped == end ? std::optional(out) : std::nullopt;
-}
-std::optional<double> floating(std::string_view text) {
-  double out = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, out, std::chars_format::fixed);
-  return error == std::errc{} && stopped == end ? std::optional(out) : std::nullopt;
-}
-
 json::value free_form(const yaml::Value& value) {
   if (value.map() != nullptr) {
     json::object out;
@@ -114,8 +101,8 @@ json::value free_form(const yaml::Value& value) {
     return out;
   }
   const std::string& text = *value.scalar();
-  if (text == "true" || text == "false") return text == "true";
-  if (const auto number = integer(text)) return *number;
+  if (const auto truth = yaml::boolean(text)) return *truth;
+  if (const auto number = core::base::parse_number<std::int64_t>(text)) return *number;
   return json::value(text);
 }
 
@@ -196,16 +183,16 @@ class SettingsReader {
     }
     switch (type.kind) {
       case Kind::boolean:
-        if (*text == "true" || *text == "false") return *text == "true";
+        if (const auto truth = yaml::boolean(*text)) return *truth;
         wrong(value, "true or false");
         return {};
       case Kind::integer:
       case Kind::natural:
-        if (const auto number = integer(*text)) return *number;
+        if (const auto number = yaml::integer(*text)) return *number;
         wrong(value, "a whole number");
         return {};
       case Kind::floating:
-        if (const auto number = floating(*text)) return *number;
+        if (const auto number = yaml::floating(*text)) return *number;
         wrong(value, "a number");
         return {};
       case Kind::duration:

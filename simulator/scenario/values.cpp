@@ -1,25 +1,19 @@
 #include "simulator/scenario/values.hpp"
 
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <utility>
 #include <vector>
 
 #include "core/hcl/utf8.hpp"
+#include "simulator/scenario/yaml.hpp"
 
 namespace simulator {
 namespace {
 
 constexpr double longest_ns = 1000.0 * 3600e9;
 
-std::optional<double> decimal(std::string_view text) {
-  double out = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, out, std::chars_format::fixed);
-  if (error != std::errc{} || stopped != end || !std::isfinite(out)) return std::nullopt;
-  return out;
-}
+std::optional<double> decimal(std::string_view text) { return yaml::floating(text); }
 
 struct Unit {
   std::string_view name;
@@ -60,11 +54,9 @@ std::optional<double> drift_of(std::string_view text) {
 }
 
 std::optional<std::uint64_t> whole(std::string_view text, std::uint64_t most) {
-  std::uint64_t out = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, out);
-  if (error != std::errc{} || stopped != end || out > most) return std::nullopt;
-  return out;
+  const auto out = yaml::integer(text);
+  if (!out || *out < 0 || static_cast<std::uint64_t>(*out) > most) return std::nullopt;
+  return *out;
 }
 std::optional<std::uint64_t> counted_number(std::string_view text) { return whole(text, max_count); }
 

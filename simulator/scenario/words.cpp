@@ -1,6 +1,5 @@
 #include "simulator/scenario/words.hpp"
 
-#include <charconv>
 #include <iterator>
 
 #include <fmt/format.h>
@@ -60,13 +59,9 @@ class Number final : public Shape {
  public:
   void read(const yaml::Value& value, void* into, Reading& reading) const override {
     const std::string* const text = value.scalar();
-    std::int64_t out = 0;
-    const char* const end = text == nullptr ? nullptr : text->data() + text->size();
-    const auto [stopped, error] = text == nullptr ? std::from_chars_result{nullptr, std::errc::invalid_argument}
-                                                  : std::from_chars(text->data(), end, out);
-    if (error != std::errc{} || stopped != end || out < least || out > most)
-      return reading.fail(value.place, value.describe(), wanted());
-    *static_cast<T*>(into) = static_cast<T>(out);
+    const auto out = text == nullptr ? std::nullopt : yaml::integer(*text);
+    if (!out || *out < least || *out > most) return reading.fail(value.place, value.describe(), wanted());
+    *static_cast<T*>(into) = static_cast<T>(*out);
   }
   std::string wanted() const override { return fmt::format("a whole number from {} to {}", least, most); }
   std::string kind() const override { return "number"; }
@@ -99,10 +94,10 @@ class Truth final : public Shape {
  public:
   void read(const yaml::Value& value, void* into, Reading& reading) const override {
     const std::string* const text = value.scalar();
-    if (text == nullptr || (*text != "true" && *text != "false"))
+    if (text == nullptr || !yaml::boolean(*text))
       return reading.fail(value.place, value.describe(), wanted(),
                           text == nullptr ? "" : nearest(*text, {"true", "false"}));
-    *static_cast<bool*>(into) = *text == "true";
+    *static_cast<bool*>(into) = yaml::boolean(*text) == true;
   }
   std::string wanted() const override { return "true or false"; }
   std::string kind() const override { return "true or false"; }

@@ -4,6 +4,9 @@
 
 #include <fmt/format.h>
 #include <libfyaml.h>
+#include <charconv>
+#include <cmath>
+#include <map>
 
 #include "core/hcl/utf8.hpp"
 
@@ -30,8 +33,16 @@ class Reader {
     if (depth > max_depth) return problem(parent, "values nested more than 16 deep", "less nesting");
     if (node == nullptr) return Value{parent, std::string()};
     Value out{place_of(node, parent), {}};
-    if (fy_node_is_alias(node))
-      return problem(out.place, "an alias", "a literal value (YAML aliases are not supported)");
+    if (fy_node_is_alias(node)) {
+      const auto found = anchors_.find(text_of(node));
+      if (found == anchors_.end()) return problem(out.place, "an unknown alias", "the name of an earlier anchor");
+      return read(found->second, out.place, depth + 1);
+    }
+    if (fy_anchor* const anchor = fy_node_get_anchor(node)) {
+      std::size_t length = 0;
+      const char* const name = fy_anchor_get_text(anchor, &length);
+      anchors_[std::string(name, length)] = node;
+    }
     switch (fy_node_get_type(node)) {
       case FYNT_SCALAR:
         out.content = text_of(node);
@@ -59,7 +70,7 @@ class Reader {
           if (!value) return value;
           map.emplace_back(std::move(named), std::move(*value));
         }
-        out.content = std::move(map);
+        out.content = merged(std::move(map));
         return out;
       }
     }
@@ -70,6 +81,22 @@ class Reader {
   static std::unexpected<Problem> problem(Place place, std::string found, std::string wanted) {
     return std::unexpected(Problem{place, std::move(found), std::move(wanted), ""});
   }
+  // The key "<<" adds the entries of another mapping, or of a list of them, that this one lacks.
+  static Map merged(Map map) {
+    const auto find = [&](const std::string& key) {
+      return std::ranges::find_if(map, [&](const auto& entry) { return entry.first.name == key; });
+    };
+    const auto merge = find("<<");
+    if (merge == map.end()) return map;
+    const List others = merge->second.list() != nullptr ? *merge->second.list() : List{merge->second};
+    if (!std::ranges::all_of(others, [](const Value& one) { return one.map() != nullptr; })) return map;
+    map.erase(merge);
+    for (const Value& other : others)
+      for (const auto& entry : *other.map())
+        if (find(entry.first.name) == map.end()) map.push_back(entry);
+    return map;
+  }
+
   static std::string text_of(fy_node* node) {
     std::size_t length = 0;
     const char* text = fy_node_get_scalar(node, &length);
@@ -100,6 +127,7 @@ class Reader {
 
   std::size_t file_;
   std::size_t values_ = 0;
+  std::map<std::string, fy_node*> anchors_;
 };
 
 // Where a second document of the text begins, if there is one.
@@ -161,6 +189,29 @@ std::expected<Value, Problem> parse(std::string_view bytes, std::size_t file) {
   if (const auto second = second_document(config, text, file))
     return std::unexpected(Problem{*second, "a second document", "one scenario per file", ""});
   return Reader(file).read(fy_document_root(document.get()), {1, 1, file}, 0);
+}
+
+std::optional<bool> boolean(std::string_view text) {
+  if (text == "true" || text == "True" || text == "TRUE") return true;
+  if (text == "false" || text == "False" || text == "FALSE") return false;
+  return std::nullopt;
+}
+
+std::optional<std::int64_t> integer(std::string_view text) {
+  const int base = text.starts_with("0x") ? 16 : text.starts_with("0o") ? 8 : 10;
+  const std::size_t prefix = base != 10 ? 2 : text.starts_with('+') ? 1 : 0;
+  std::int64_t out = 0;
+  const char* const end = text.data() + text.size();
+  const auto [stopped, error] = std::from_chars(text.data() + prefix, end, out, base);
+  return error == std::errc{} && stopped == end && (prefix == 0 || out >= 0) ? std::optional(out) : std::nullopt;
+}
+
+std::optional<double> floating(std::string_view text) {
+  if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
+  double out = 0;
+  const char* const end = text.data() + text.size();
+  const auto [stopped, error] = std::from_chars(text.data(), end, out);
+  return error == std::errc{} && stopped == end && std::isfinite(out) ? std::optional(out) : std::nullopt;
 }
 
 }  // namespace simulator::yaml

@@ -1,7 +1,9 @@
-// YAML as plain values with places. Duplicate keys, aliases and whatever is too big or too deep are refused.
+// YAML as plain values with places. Duplicate keys and whatever is too big or too deep are refused.
 #pragma once
 
+#include <cstdint>
 #include <expected>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -45,5 +47,10 @@ struct Entry {
 
 /// `file` goes into every place.
 std::expected<Value, Problem> parse(std::string_view text, std::size_t file = 0);
+
+/// These read the spellings of YAML's core schema, such as `True`, `+5`, `0x1f` and `1e-3`.
+std::optional<bool> boolean(std::string_view text);
+std::optional<std::int64_t> integer(std::string_view text);
+std::optional<double> floating(std::string_view text);
 
 }  // namespace simulator::yaml

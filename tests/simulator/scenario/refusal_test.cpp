@@ -130,8 +130,8 @@ INSTANTIATE_TEST_SUITE_P(
               "cluster: {servers: 3, clients: 2}\nuntil: 1m\ntimeline:\n  - {at: 5s, run: nowhere.nomad}\n",
               "a.yaml:4:19: found \"nowhere.nomad\", which is not a readable file relative to the scenario, expected "
               "the path of a job file"},
-        Wrong{"Alias", "cluster: &a {servers: 3}\nnetwork: *a\nuntil: 1m\n",
-              "a.yaml:2:11: found an alias, expected a literal value (YAML aliases are not supported)"},
+        Wrong{"Alias", "cluster: &a {servers: 3}\nnetwork: *b\nuntil: 1m\n",
+              "a.yaml:2:11: found an unknown alias, expected the name of an earlier anchor"},
         Wrong{"DownAlready",
               "cluster: {servers: 3, clients: 2}\nuntil: 1m\ntimeline:\n  - {at: 10s, crash: server-2, for: 20s}\n  - "
               "{at: 20s, pause: server-2}\n",

@@ -38,6 +38,17 @@ TEST(Scenario, RefusesDuplicateKeysAndBrokenYaml) {
   EXPECT_TRUE(broken.error().starts_with("a.yaml:")) << broken.error();
 }
 
+TEST(Scenario, TakesTheUsualSpellingsOfYaml) {
+  const auto read =
+      read_scenario("a.yaml",
+                    "cluster: {servers: &n 0x3, clients: *n, consul: False}\nnetwork: {loss: 1e-3}\nuntil: 1m\n"
+                    "timeline:\n  - &first {at: 5s, crash: server-1, for: 1s}\n  - {<<: *first, at: 9s}\n");
+  ASSERT_TRUE(read.has_value()) << read.error();
+  EXPECT_EQ(read->cluster.most_servers(), 3U);
+  EXPECT_EQ(read->timeline.size(), 2U);
+  EXPECT_FALSE(read_scenario("a.yaml", "cluster: &a {servers: *a}\nuntil: 1m\n").has_value());
+}
+
 TEST(Scenario, IsTheOnlyDocumentOfItsFile) {
   const auto two = read_scenario("a.yaml", "cluster: {servers: 3}\nuntil: 1m\n---\nuntil: 2m\n");
   ASSERT_FALSE(two.has_value());
