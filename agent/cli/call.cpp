@@ -160,9 +160,9 @@ void Call::print_help() {
 
 Style Call::style(bool verbose) const { return {verbose, io_.now(), paint_}; }
 
-void Call::output(std::string_view words) { io_.out(std::string(words) + "\n"); }
-void Call::error(std::string_view words) { io_.err(paint_.red(words) + "\n"); }
-void Call::warn(std::string_view words) { io_.err(paint_.yellow(words) + "\n"); }
+void Call::output(std::string_view words) { io_.out(paint_.finish(words) + "\n"); }
+void Call::error(std::string_view words) { io_.err(paint_.finish(paint_.red(words)) + "\n"); }
+void Call::warn(std::string_view words) { io_.err(paint_.finish(paint_.yellow(words)) + "\n"); }
 
 int Call::usage(std::string_view words) {
   error(words);
@@ -193,7 +193,9 @@ int Call::print_by_template(const Json& value, const std::string& words) {
                                            .data = template_data(value),
                                            .secret = secret});
   if (!rendered) return fail("Error formatting the data using template: " + rendered.error().message);
-  output(std::get<templates::Rendered>(*rendered).text);
+  // A script gets the values unchanged.
+  const std::string& result = std::get<templates::Rendered>(*rendered).text;
+  io_.out((io_.is_terminal ? paint_.finish(result) : result) + "\n");
   return 0;
 }
 

@@ -99,7 +99,7 @@ class Call {
   Api api_;
   config::Flags asked_;  // of every command that asks an agent
   config::Flags* declared_ = nullptr;
-  Paint paint_;
+  Paint paint_{.escape = Paint::mark};
   bool no_color_ = false;
   bool force_color_ = false;
   bool json_ = false;

@@ -4,7 +4,7 @@ namespace agent::cli {
 
 std::optional<int> refused(Call& call, const std::string& question, const std::string& cancelled,
                            std::string_view yes_flag) {
-  call.io().out(question + " ");
+  call.io().out(call.paint().finish(question) + " ");
   const auto answer = call.io().read_line();
   if (answer && *answer == "y") return std::nullopt;
   if (!answer)

@@ -31,9 +31,10 @@ namespace {
 bool is_secret(std::string name) {
   std::erase_if(name, [](char c) { return c == '_' || c == '-'; });
   std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  constexpr std::string_view ends[] = {"token",      "secret",     "secretid",      "secretkey", "password",
-                                       "encrypt",    "auth",       "submissionurl", "apikey",    "accesskey",
-                                       "privatekey", "passphrase", "credentials"};
+  constexpr std::string_view ends[] = {
+      "token",         "secret", "secretid",  "secretkey",  "password",   "encrypt",     "auth",
+      "submissionurl", "apikey", "accesskey", "privatekey", "passphrase", "credentials", "credential",
+      "passwd",        "pass",   "pwd",       "passwords",  "tokens",     "secrets",     "apikeys"};
   return std::ranges::any_of(ends, [&](std::string_view end) { return name.ends_with(end); });
 }
 
@@ -48,6 +49,15 @@ std::string without_url_password(std::string text) {
   return text;
 }
 
+// Everything below a secret's name is secret, except for flags and empty values.
+void redact(boost::json::value& value) {
+  if (auto* const array = value.if_array())
+    for (boost::json::value& one : *array) redact(one);
+  if (auto* const object = value.if_object())
+    for (auto& [key, one] : *object) redact(one);
+  if (value.is_number() || (value.is_string() && value != "")) value = "<redacted>";
+}
+
 void hide_secrets(boost::json::value& value) {
   if (value.is_string()) value = without_url_password(std::string(value.get_string()));
   if (value.is_string() && core::base::is_discovery_query(value.get_string())) {  // its arguments may be credentials
@@ -59,13 +69,10 @@ void hide_secrets(boost::json::value& value) {
   auto* const object = value.if_object();
   if (object == nullptr) return;
   for (auto& [key, one] : *object) {
-    const boost::json::string* const text = one.if_string();
-    if (text == nullptr)
-      hide_secrets(one);
-    else if (!text->empty() && is_secret(std::string(key)))
-      one = "<redacted>";
+    if (is_secret(std::string(key)))
+      redact(one);
     else
-      one = without_url_password(std::string(*text));
+      hide_secrets(one);
   }
 }
 

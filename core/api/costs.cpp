@@ -88,10 +88,11 @@ bool spend_on_json(base::Budget& budget, const boost::json::value& value, bool k
 
 Answer over_budget(const base::Budget& budget) {
   const bool of_memory = budget.spent().bytes > budget.limit().bytes;
-  return failure(400, fmt::format("request is too expensive: the limit is {} {} for one request. Request less data, "
-                                  "for example with per_page, a prefix or a simpler filter",
-                                  of_memory ? budget.limit().bytes : budget.limit().steps,
-                                  of_memory ? "bytes of memory" : "steps of work"));
+  return failure(
+      400, fmt::format("request is too expensive: the limit is {} {} for one request. Request less data, "
+                       "for example with per_page, a prefix or a simpler filter, or plan fewer allocations at once",
+                       of_memory ? budget.limit().bytes : budget.limit().steps,
+                       of_memory ? "bytes of memory" : "steps of work"));
 }
 
 }  // namespace core::api

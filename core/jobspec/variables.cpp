@@ -95,15 +95,16 @@ class Declarations {
       report_error(out_, range, "Duplicate variable", fmt::format("Variable {} is declared twice.", hcl::quote(name)));
   }
 
-  void undeclared(const std::string& name) {
+  void undeclared(const std::string& name, const std::optional<hcl::Range>& in_file = std::nullopt) {
     if (!strict_) return;
     std::vector<std::string> names;
     for (const auto& [known, variable] : variables_) names.push_back(known);
     const std::string near = hcl::suggest(name, names);
-    report_error(out_, {}, "Undefined -var variable",
-                 fmt::format("A {0} variable was passed in the command line but was not found in known variables. To "
+    report_error(out_, in_file.value_or(hcl::Range{}), in_file ? "Undefined variable" : "Undefined -var variable",
+                 fmt::format("A {0} variable was {2} but was not found in known variables. To "
                              "declare variable {0}, place a variable definition block in the job file.{1}",
-                             hcl::quote(name), near.empty() ? "" : fmt::format(" Did you mean {}?", hcl::quote(near))));
+                             hcl::quote(name), near.empty() ? "" : fmt::format(" Did you mean {}?", hcl::quote(near)),
+                             in_file ? "set in a variable file" : "passed in the command line"));
   }
 
   void set(Variable& variable, const VariableInput& input) {
@@ -139,7 +140,7 @@ class Declarations {
     for (const hcl::Attribute& attribute : parsed.file.body->attributes()) {
       const auto found = variables_.find(attribute.name);
       if (found == variables_.end()) {
-        undeclared(attribute.name);
+        undeclared(attribute.name, attribute.value->range);
         continue;
       }
       if (auto value = hcl::evaluate(*attribute.value, nothing, out_))

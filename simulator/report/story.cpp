@@ -1,4 +1,5 @@
 #include "simulator/report/story.hpp"
+#include "simulator/report/print.hpp"
 
 #include <fmt/format.h>
 
@@ -6,7 +7,7 @@ namespace simulator {
 
 void Story::tell(io_sim::TrueTime at, std::string_view text) {
   if (kept_ != nullptr) kept_->push_back({at, std::string(text)});
-  if (out_ != nullptr) fmt::print(out_, "{:>12}  {}\n", time_text(at), text);
+  if (out_ != nullptr) print_safely(out_, "{:>12}  {}\n", time_text(at), text);
 }
 
 std::string time_text(io_sim::TrueTime at) {

@@ -32,7 +32,7 @@ class Formatter {
     if (text.size() > core::hcl::max_source_bytes) return fail(fmt::format("{} is too large", name));
     const core::hcl::ParseResult parsed = core::hcl::parse(name, text);
     if (!parsed.ok()) {
-      call_.io().err(core::hcl::render(parsed.diagnostics));
+      call_.io().err(call_.paint().finish(core::hcl::render(parsed.diagnostics)));
       wrong_ = true;
       return;
     }

@@ -25,10 +25,11 @@ std::string format_version(const Json& job, const Json& diff, bool full, const P
   if (const auto tag = text(at(job, {"VersionTag", "Name"})); !tag.empty()) rows.push_back({"Tag Name", tag});
   if (const auto remark = text(at(job, {"VersionTag", "Description"})); !remark.empty())
     rows.push_back({"Tag Description", remark});
+  const std::size_t first_block = rows.size();
   if (diff.is_object() && text(diff, "Type") != "None")
     rows.push_back({"Diff", "\n" + trimmed(format_job_diff(diff, false, paint))});
   if (full) rows.push_back({"Full", "JSON Job:\n" + pretty(job)});
-  return format_pairs(rows);
+  return format_pairs(rows, first_block);
 }
 
 int show_versions(Call& call, const Json& answer, const HistoryFlags& flags) {

@@ -371,7 +371,7 @@ class Restart {
     question += errors.empty() ? " [Y/n" : " [y/N";
     question += flags_.asks_between ? "/<wait duration>]" : "]";
     while (true) {
-      call_.io().out(call_.paint().bold(fmt::format("==> {}: {}", now(), question)) + " ");
+      call_.io().out(call_.paint().finish(call_.paint().bold(fmt::format("==> {}: {}", now(), question))) + " ");
       const auto said = call_.io().read_line();
       if (!said) return false;
       const auto answer = trimmed(*said);

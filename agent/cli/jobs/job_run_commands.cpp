@@ -8,6 +8,7 @@
 #include "agent/cli/jobs/job_format.hpp"
 #include "agent/cli/jobs/monitor.hpp"
 #include "agent/cli/jobs/plan_format.hpp"
+#include "core/jobspec/api_json.hpp"
 
 namespace agent::cli {
 namespace {
@@ -91,6 +92,8 @@ int job_run(Call& call) {
   if (!body) return body.error();
   body->as_object()["Submission"] = std::move(source);
   if (flags.output) {
+    if (const auto read = core::jobspec::job_from_json(at(*body, "Job").as_object()); !read)
+      return call.fail("Error getting job struct: " + read.error());
     boost::json::object shown;
     shown["Job"] = at(*body, "Job");
     call.output(pretty(shown));
@@ -162,11 +165,12 @@ int job_validate(Call& call) {
   question["Job"] = *job;
   const Json body = question;
   auto answer = call.api().put("/v1/validate/job", {}, &body);
+  const std::string why_alone = answer || answer.error().status == 0
+                                    ? "connection to Nomad agent couldn't be established."
+                                    : "the agent refused the request: " + answer.error().text;
   if (!answer) answer = validated_alone(*job);
   if (!truth(*answer, "DriverConfigValidated")) {
-    call.output(call.paint().yellow(
-                    "Driver configuration not validated since connection to Nomad agent couldn't be established.") +
-                "\n");
+    call.output(call.paint().yellow("Driver configuration not validated since " + why_alone) + "\n");
   }
   if (const auto error = text(*answer, "Error"); !error.empty()) {
     call.error("Job validation errors:");

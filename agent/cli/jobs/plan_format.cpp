@@ -188,7 +188,11 @@ std::string format_dry_run(const Json& plan, const Json& job, std::int64_t now, 
 std::string format_preemptions(const Json& plan, const Paint& paint) {
   constexpr std::size_t most_listed = 9;
   const auto allocs = items(at(plan, {"Annotations", "PreemptedAllocs"}));
-  if (allocs.empty()) return "";
+  std::int64_t hidden = -std::ssize(allocs);
+  if (const auto* const groups = at(plan, {"Annotations", "DesiredTGUpdates"}).if_object())
+    for (const auto& group : *groups) hidden += number(group.value(), "Preemptions");
+  const std::string others = hidden > 0 ? fmt::format("\n\n{} in namespaces that you may not read", hidden) : "";
+  if (allocs.empty()) return others.empty() ? "" : paint.yellow("Preemptions:") + others;
   std::vector<Row> rows{{"Alloc ID", "Job ID", "Task Group"}};
   std::map<Row, std::size_t> by_job;
   for (const Json& alloc : allocs) {
@@ -199,7 +203,7 @@ std::string format_preemptions(const Json& plan, const Paint& paint) {
     rows.assign(1, Row{"Job ID", "Namespace", "Job Type", "Preemptions"});
     for (const auto& [job, count] : by_job) rows.emplace_back(job).push_back(std::to_string(count));
   }
-  return paint.yellow("Preemptions:") + "\n\n" + format_table(rows);
+  return paint.yellow("Preemptions:") + "\n\n" + format_table(rows) + others;
 }
 
 std::string format_modify_index(std::int64_t index, std::string_view flags, std::string_view path, const Paint& paint) {

@@ -14,12 +14,19 @@ enum class Blank { none_text, kept };  // what an empty cell shows: "<none>" or 
 /// Left-aligned columns, two spaces apart; the last column is not padded. No newline at the end.
 std::string format_table(const std::vector<Row>& rows, Blank blank = Blank::none_text);
 
-/// `Key   = value` lines with the `=` aligned.
+/// `Key   = value` lines with the `=` aligned. Further lines of a value are indented, so that none can pose as a key.
 std::string format_pairs(const std::vector<Row>& rows);
+/// The same, but the values from row `first_block` on are formatted text that stays as it is.
+std::string format_pairs(const std::vector<Row>& rows, std::size_t first_block);
 
 /// What a terminal is told beside the words.
 struct Paint {
   bool on = false;
+  char escape = '\x1b';
+  /// No text in UTF-8 contains this byte. As `escape`, it tells our colours from those in users' text.
+  static constexpr char mark = '\xff';
+  /// Makes all control characters harmless, and then turns marked colours into the terminal's.
+  std::string finish(std::string_view words) const;
   std::string bold(std::string_view words) const;
   std::string red(std::string_view words) const;
   std::string green(std::string_view words) const;

@@ -9,6 +9,7 @@
 
 #include "agent/cli/commands.hpp"
 #include "agent/config/agent_flags.hpp"
+#include "core/base/printable.hpp"
 
 namespace agent::cli {
 namespace {
@@ -140,7 +141,8 @@ bool complete_for_shell(Streams& io) {
   std::size_t cursor = line->second.size();
   if (const auto point = io.environment.find("COMP_POINT"); point != io.environment.end())
     std::from_chars(point->second.data(), point->second.data() + point->second.size(), cursor);
-  for (const std::string& word : completions(std::string_view(line->second).substr(0, cursor), io)) io.out(word + "\n");
+  for (const std::string& word : completions(std::string_view(line->second).substr(0, cursor), io))
+    io.out(core::base::printable(word, false) + "\n");
   return true;
 }
 

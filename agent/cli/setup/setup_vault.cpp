@@ -30,6 +30,8 @@ class Vault {
  public:
   explicit Vault(Streams& io) : io_(io) {
     read("VAULT_ADDR", address_);
+    read("VAULT_AGENT_ADDR", address_);
+    read("VAULT_TLS_SERVER_NAME", tls_.server_name);
     read("VAULT_TOKEN", token_);
     read("VAULT_NAMESPACE", namespace_);
     read("VAULT_CACERT", tls_.ca_file);

@@ -50,7 +50,7 @@ int var_put(Call& call) {
     std::string words = fmt::format("Variable Warnings:\n{} warning{}:\n\n", reader.warnings().size(),
                                     reader.warnings().size() == 1 ? "" : "s");
     for (const std::string& warning : reader.warnings()) words += "* " + warning + "\n";
-    call.io().err(call.paint().yellow(words) + "\n");
+    call.warn(words);
   }
   const std::string success = fmt::format("Created variable {} with modify index {}", quoted(text(*done, "Path")),
                                           number(*done, "ModifyIndex"));

@@ -226,11 +226,13 @@ bool spend_on_planning(const Call& call, const model::Job& job) {
 }
 
 /// Returns the allocations that the plan would preempt, as JSON.
-json::value preempted_json(const model::Plan& plan, const state::State& state) {
+json::value preempted_json(const model::Plan& plan, const Call& call) {
   json::array out;
   for (const model::Allocation& placed : plan.placements)
     for (const std::string& id : placed.preempted_allocations)
-      if (const auto alloc = state.alloc(id); alloc != nullptr && !alloc->server_terminal())
+      if (const auto alloc = call.state().alloc(id);
+          alloc != nullptr && !alloc->server_terminal() &&
+          (alloc->namespace_ == placed.namespace_ || call.may("read-job", alloc->namespace_)))
         out.push_back(alloc_stub(*alloc, false, true));
   return out.empty() ? json::value() : json::value(std::move(out));
 }
@@ -426,7 +428,7 @@ Outcome job_plan(Call& call) {
   for (const model::Evaluation& one : scheduled->follow_ups) created.push_back(eval_json(one));
   if (scheduled->blocked) created.push_back(eval_json(*scheduled->blocked));
   json::object annotations{{"DesiredTGUpdates", groups.empty() ? json::value() : json::value(std::move(groups))},
-                           {"PreemptedAllocs", preempted_json(plan, call.state())}};
+                           {"PreemptedAllocs", preempted_json(plan, call)}};
   Answer out = json_answer(
       call, json::object{{"Annotations", std::move(annotations)},
                          {"FailedTGAllocs", metrics_json(scheduled->eval.failed_tg_allocs)},

@@ -14,6 +14,7 @@
 #include "simulator/report/json.hpp"
 #include "simulator/report/junit.hpp"
 #include "simulator/report/page.hpp"
+#include "simulator/report/print.hpp"
 #include "simulator/run/seed.hpp"
 #include "simulator/search/points.hpp"
 #include "simulator/tools/commands/commands.hpp"
@@ -27,7 +28,7 @@ bool write(const std::string& path, const char* mode, const std::string& text) {
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), mode), &std::fclose);
   if (file && std::fwrite(text.data(), 1, text.size(), file.get()) == text.size() && std::fflush(file.get()) == 0)
     return true;
-  fmt::print(stderr, "nomad-sim: cannot write {}: {}\n", path, std::strerror(errno));
+  print_safely(stderr, "nomad-sim: cannot write {}: {}\n", path, std::strerror(errno));
   return false;
 }
 
@@ -81,9 +82,9 @@ void print_unplaced(const RunResult& result, bool quiet, std::FILE* told) {
   using Excuse = checkers::Unplaced::Excuse;
   for (const checkers::Unplaced& job : result.placements.unplaced) {
     if (job.excuse == Excuse::none)
-      fmt::print(told, "  {}\n", job.text);
+      print_safely(told, "  {}\n", job.text);
     else if (!quiet)
-      fmt::print(told, "  {}: {}\n", job.excuse == Excuse::expected ? "as expected" : "note", job.text);
+      print_safely(told, "  {}: {}\n", job.excuse == Excuse::expected ? "as expected" : "note", job.text);
   }
 }
 
@@ -105,7 +106,7 @@ report::ScenarioOutcome outcome_of_wrong(const std::string& file, std::string er
 
 int refuse_scenarios(const ReportSettings& settings, std::vector<report::ScenarioOutcome> wrong) {
   std::fflush(stdout);
-  for (const report::ScenarioOutcome& one : wrong) fmt::print(stderr, "{}\n", one.wrong);
+  for (const report::ScenarioOutcome& one : wrong) print_safely(stderr, "{}\n", one.wrong);
   write_reports(settings, {NOMAD_VERSION, std::move(wrong)});
   return exit_scenario;
 }

@@ -9,6 +9,7 @@
 
 #include "core/base/release.hpp"
 #include "simulator/options.hpp"
+#include "simulator/report/print.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/run/difference.hpp"
 #include "simulator/run/seed.hpp"
@@ -32,14 +33,14 @@ std::string parse_seed(const std::string& text, RunSettings& into) {
 
 void print_numbers(const RunResult& result, std::FILE* told) {
   const double seconds = static_cast<double>(result.virtual_time.count()) / 1e9;
-  fmt::print(told, "  {} servers, {} clients; {} events; {} committed, {} placed, {}, {} down\n", result.servers,
-             result.clients, result.events, result.coverage.count("an entry was committed"),
-             result.coverage.count("an allocation was placed"),
-             counted(result.coverage.count("a leader was elected"), "election"),
-             counted(result.coverage.count("a node was marked down"), "node"));
-  fmt::print(told, "  {:.0f} virtual seconds in {:.2f} s: {:.0f} times real time, {:.0f} node-seconds a second\n",
-             seconds, result.wall_seconds, seconds / result.wall_seconds,
-             seconds * static_cast<double>(result.servers + result.clients) / result.wall_seconds);
+  print_safely(told, "  {} servers, {} clients; {} events; {} committed, {} placed, {}, {} down\n", result.servers,
+               result.clients, result.events, result.coverage.count("an entry was committed"),
+               result.coverage.count("an allocation was placed"),
+               counted(result.coverage.count("a leader was elected"), "election"),
+               counted(result.coverage.count("a node was marked down"), "node"));
+  print_safely(told, "  {:.0f} virtual seconds in {:.2f} s: {:.0f} times real time, {:.0f} node-seconds a second\n",
+               seconds, result.wall_seconds, seconds / result.wall_seconds,
+               seconds * static_cast<double>(result.servers + result.clients) / result.wall_seconds);
 }
 
 void print_not_reached(const Scenario& scenario, const RunResult& result, std::FILE* told) {
@@ -47,7 +48,7 @@ void print_not_reached(const Scenario& scenario, const RunResult& result, std::F
     const std::size_t place = coverage::find_point(requirement.point).value();
     if (result.coverage_until.count_at(place) > 0) continue;
     const report::NeverReached missing{.point = requirement.point, .only_late = result.coverage.count_at(place) > 0};
-    fmt::print(told, "  required in a campaign, but not reached in this run: {}\n", missing.text());
+    print_safely(told, "  required in a campaign, but not reached in this run: {}\n", missing.text());
   }
 }
 
@@ -68,7 +69,7 @@ int run_one(const RunSettings& settings, const Scenario& scenario) {
   const Seed named{settings.seed, settings.future};
   const std::string seed = named.text();
   std::FILE* const told = told_beside(settings.trace_file);
-  if (!settings.quiet) fmt::print(told, "{}: seed {}\n", scenario.name, seed);
+  if (!settings.quiet) print_safely(told, "{}: seed {}\n", scenario.name, seed);
   report::Timeline timeline;
   const RunResult result =
       run_once(scenario, named.applied_to({.story = settings.quiet ? nullptr : told,
@@ -81,8 +82,8 @@ int run_one(const RunSettings& settings, const Scenario& scenario) {
                   fmt::format("seed {} does not fit this scenario and build: there is no event {} before `until`", seed,
                               named.future->event));
   for (const checkers::Violation& violation : result.violations)
-    fmt::print(told, "{:>12}  {} fell: {}\n", time_text(violation.at), violation.invariant, violation.what);
-  fmt::print(told, "{}: {}  seed {}  trace {:016x}\n", scenario.name, verdict_word(result), seed, result.trace_hash);
+    print_safely(told, "{:>12}  {} fell: {}\n", time_text(violation.at), violation.invariant, violation.what);
+  print_safely(told, "{}: {}  seed {}  trace {:016x}\n", scenario.name, verdict_word(result), seed, result.trace_hash);
   print_unplaced(result, settings.quiet, told);
   if (!settings.quiet) print_numbers(result, told);
   if (!settings.quiet) print_not_reached(scenario, result, told);
@@ -90,9 +91,9 @@ int run_one(const RunSettings& settings, const Scenario& scenario) {
   if (settings.check_determinism) {
     difference = find_difference(scenario, result);
     if (!difference.empty())
-      fmt::print(told, "{}: NOT DETERMINISTIC  seed {}: {}\n", scenario.name, seed, difference);
+      print_safely(told, "{}: NOT DETERMINISTIC  seed {}: {}\n", scenario.name, seed, difference);
     else if (!settings.quiet)
-      fmt::print(told, "  a second run gave the same trace\n");
+      print_safely(told, "  a second run gave the same trace\n");
   }
   std::string replay = fmt::format("{} run {} --seed {}{}", settings.program, scenario.file, seed,
                                    settings.mutant.empty() ? "" : " --mutant " + settings.mutant);

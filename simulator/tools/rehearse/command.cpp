@@ -280,6 +280,6 @@ int simulator::commands::rehearse_story(const Invocation& invocation) {
     call.error("Error rehearsing: " + answer.error());
     return exit_scenario;
   }
-  io.out(request->json ? json_of(*answer) : text_of(*answer, request->verbose));
+  io.out(call.paint().finish(request->json ? json_of(*answer) : text_of(*answer, request->verbose)));
   return exit_code_of(*answer);
 }

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/call.hpp"
+#include "simulator/report/print.hpp"
 #include "simulator/tools/commands/commands.hpp"
 #include "simulator/tools/try/answer.hpp"
 
@@ -50,8 +51,8 @@ std::vector<std::string> options_first(const std::vector<std::string>& words, co
 int report_refusal(const Refusal& refusal, const TryFlags& flags) {
   if (flags.json) fmt::print("{}", json_text_of(refusal));
   std::fflush(stdout);
-  fmt::print(stderr, "nomad-sim try: {}{}\n",
-             refusal.kind == Refusal::Kind::invalid ? "" : "cannot play the job: ", refusal.reason);
+  print_safely(stderr, "nomad-sim try: {}{}\n",
+               refusal.kind == Refusal::Kind::invalid ? "" : "cannot play the job: ", refusal.reason);
   return exit_code_of(refusal);
 }
 
@@ -66,7 +67,7 @@ int try_job(cli::Call& call, const TryFlags& flags) {
   if (!trial) return report_refusal(trial.error(), flags);
   if (prints_scenario) fmt::print("{}", trial->scenario);
   const Answer answer{*request, *trial};
-  fmt::print(report, "{}", flags.json ? answer.json_text() : answer.text(flags.verbose));
+  print_safely(report, "{}", flags.json ? answer.json_text() : answer.text(flags.verbose));
   if (prints_scenario || flags.scenario_file.empty()) return answer.exit_code();
   if (std::ofstream file(flags.scenario_file); !(file << trial->scenario << std::flush))
     return commands::refuse("try", "cannot write " + flags.scenario_file);
