@@ -36,15 +36,11 @@ VaultConfig transit_connection(const AgentConfig& config, const KeyringBlock& bl
   if (!block.tls_ca_cert.empty() || !block.tls_ca_path.empty()) {
     out.ca_file = block.tls_ca_cert;
     out.ca_path = block.tls_ca_path;
-  } else if (out.ca_file.empty() && out.ca_path.empty()) {
-    out.ca_file = variables("VAULT_CACERT");
-    out.ca_path = variables("VAULT_CAPATH");
   }
-  out.cert_file = first_set({block.tls_client_cert, out.cert_file, variables("VAULT_CLIENT_CERT")});
-  out.key_file = first_set({block.tls_client_key, out.key_file, variables("VAULT_CLIENT_KEY")});
-  out.tls_server_name = first_set({block.tls_server_name, out.tls_server_name, variables("VAULT_TLS_SERVER_NAME")});
+  out.cert_file = first_set({block.tls_client_cert, out.cert_file});
+  out.key_file = first_set({block.tls_client_key, out.key_file});
+  out.tls_server_name = first_set({block.tls_server_name, out.tls_server_name});
   if (block.tls_skip_verify) out.tls_skip_verify = block.tls_skip_verify;
-  if (!out.tls_skip_verify) out.tls_skip_verify = parse_bool(variables("VAULT_SKIP_VERIFY"));
   return out;
 }
 
@@ -59,12 +55,11 @@ std::expected<Provider, std::string> provider_of_block(const AgentConfig& config
   if (out.kind == core::keyring::aead_provider) return out;
   if (out.kind != core::keyring::transit_provider) return std::unexpected("this provider is not supported");
   const VaultConfig connection = transit_connection(config, block, variables);
-  if (!has_vault_url(connection))
-    return std::unexpected(
-        fmt::format("address \"{}\" is not a URL such as https://vault.example.com:8200", connection.address));
-  if (connection.cert_file.empty() != connection.key_file.empty())
+  auto vault = vault_connection_with(connection, variables);
+  if (!vault) return std::unexpected(vault.error());
+  if (vault->tls.cert_file.empty() != vault->tls.key_file.empty())
     return std::unexpected("tls_client_cert and tls_client_key must be set together");
-  out.vault = vault_connection(connection);
+  out.vault = std::move(*vault);
   out.token = connection.token;
   out.mount_path = first_set(
       {variables("TRANSIT_WRAPPER_MOUNT_PATH"), variables("VAULT_TRANSIT_SEAL_MOUNT_PATH"), block.mount_path});

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "agent/config/flags.hpp"
 #include "core/describe/compare.hpp"
 #include "core/template/unicode.hpp"
 
@@ -66,6 +67,25 @@ core::vault::Config vault_connection(const VaultConfig& vault) {
             .server_name = vault.tls_server_name,
             .skip_verify = vault.tls_skip_verify.value_or(false),
             .ca_pem = {}};
+  return to;
+}
+
+std::expected<core::vault::Config, std::string> vault_connection_with(VaultConfig vault, const Variables& variables) {
+  const std::string agent = variables("VAULT_AGENT_ADDR");
+  if (!agent.empty()) vault.address = agent;
+  if (!has_vault_url(vault))
+    return std::unexpected(fmt::format("{} \"{}\" is not a URL such as https://vault.example.com:8200",
+                                       agent.empty() ? "address" : "VAULT_AGENT_ADDR", vault.address));
+  if (!vault.tls_skip_verify) vault.tls_skip_verify = parse_bool(variables("VAULT_SKIP_VERIFY"));
+  core::vault::Config to = vault_connection(vault);
+  if (to.tls.ca_file.empty() && to.tls.ca_path.empty()) {
+    to.tls.ca_file = variables("VAULT_CACERT");
+    if (to.tls.ca_file.empty()) to.tls.ca_pem = variables("VAULT_CACERT_BYTES");
+    if (to.tls.ca_pem.empty()) to.tls.ca_path = variables("VAULT_CAPATH");
+  }
+  if (to.tls.cert_file.empty()) to.tls.cert_file = variables("VAULT_CLIENT_CERT");
+  if (to.tls.key_file.empty()) to.tls.key_file = variables("VAULT_CLIENT_KEY");
+  if (to.tls.server_name.empty()) to.tls.server_name = variables("VAULT_TLS_SERVER_NAME");
   return to;
 }
 

@@ -34,6 +34,7 @@
 #include "agent/config/tls.hpp"
 #include "agent/config/tzdata.hpp"
 #include "agent/config/value_forms.hpp"
+#include "agent/config/vault.hpp"
 #include "agent/daemon/banner.hpp"
 #include "agent/daemon/calls_thread.hpp"
 #include "agent/daemon/data_folders.hpp"
@@ -324,6 +325,12 @@ int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
     if (!providers) return fail("Error loading configuration: " + providers.error());
     core_config.server->keyring.providers = std::move(*providers);
     core_config.server->keyring.secret = {std::string(plan.chance.secret.data(), plan.chance.secret.size())};
+  }
+  for (const config::VaultConfig& vault : config.vault) {
+    if (!core_config.client || vault.enabled != true) continue;
+    auto connection = config::vault_connection_with(vault, config::variable_of_process);
+    if (!connection) return fail("Error loading configuration: " + connection.error());
+    core_config.client->vaults[vault.name] = std::move(*connection);
   }
   if (core_config.client)
     core_config.client->templates.secret = {

@@ -1,4 +1,5 @@
 #include "core/artifact/object_location.hpp"
+#include "core/base/address.hpp"
 
 #include <algorithm>
 #include <array>
@@ -50,6 +51,7 @@ void read_aws_host(std::string_view host, ObjectLocation& out) {
 
 std::expected<void, std::string> read_s3_options(const Url& url, ObjectLocation& out) {
   if (out.region.empty()) out.region = option_of(url, "region");
+  out.names_region = !out.region.empty();
   if (out.region.empty()) out.region = "us-east-1";
   if (!is_region_name(out.region)) return std::unexpected("invalid S3 region \"" + out.region + '"');
   if (out.domain.empty()) out.domain = out.region.starts_with("cn-") ? "amazonaws.com.cn" : "amazonaws.com";
@@ -80,13 +82,16 @@ std::expected<ObjectLocation, std::string> parse_s3_location(const Url& url) {
       std::ranges::find_if(aws_domains, [&](std::string_view one) { return host.ends_with('.' + std::string(one)); });
   // Other hosts in AWS's domains, such as VPC endpoints and load balancers, are servers of their own.
   const bool is_aws = domain != aws_domains.end() && !host.contains(".vpce.") && !host.contains(".elb.");
+  // A bucket's name has no colon and is no IP address.
+  const bool is_server =
+      host.contains(':') || base::Address::parse(host + ":443").has_value() || domain != aws_domains.end();
   if (is_aws) {
     out.domain = *domain;
     read_aws_host(std::string_view(host).substr(0, host.size() - domain->size() - 1), out);
-  } else if (url.scheme == "s3") {
+  } else if (url.scheme == "s3" && !is_server) {
     out.bucket = url.host;
   } else {
-    out.endpoint = url.scheme + "://" + url.host;
+    out.endpoint = (url.scheme == "s3" ? "https" : url.scheme) + "://" + url.host;
   }
   const std::string whole_path = unescaped(url.path);
   std::string_view path = whole_path;

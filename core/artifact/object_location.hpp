@@ -22,6 +22,7 @@ struct ObjectLocation {
   std::string access_key_id;
   std::string access_key_secret;
   std::string access_token;
+  bool names_region = false;  // otherwise `region` is the default
 };
 
 /// Accepts path-style and virtual-hosted URLs of AWS, path-style URLs of other servers, and "s3://BUCKET/KEY".

@@ -23,19 +23,36 @@ bool read_profile(std::string_view file, std::string_view name, Profile& profile
   constexpr std::string_view prefix = "profile ";
   bool is_found = false;
   bool is_inside = false;
+  std::string parent;  // a key without a value, followed by indented settings
   for (const std::string& whole : templates::split(file, "\n")) {
     const std::string_view line = without_comment(whole);
     if (line.starts_with('[')) {
       std::string_view section = templates::trim_any(line, "[] \t", true, true);
       if (section.starts_with(prefix)) section = without_spaces(section.substr(prefix.size()));
       is_inside = section == name;
+      parent.clear();
       is_found = is_found || is_inside;
     } else if (const std::size_t equals = line.find('='); is_inside && equals != std::string_view::npos) {
-      profile[artifact::lowered(without_spaces(line.substr(0, equals)))] =
-          templates::trim_any(line.substr(equals + 1), " \t\"'", true, true);
+      const std::string key = artifact::lowered(without_spaces(line.substr(0, equals)));
+      const std::string_view value = templates::trim_any(line.substr(equals + 1), " \t\"'", true, true);
+      if (whole.front() != ' ' && whole.front() != '\t') parent = value.empty() ? key + '.' : "";
+      profile[value.empty() ? key : parent + key] = value;
     }
   }
   return is_found;
+}
+
+std::string first_variable(const Environment& environment, std::initializer_list<const char*> names) {
+  for (const char* const name : names)
+    if (std::string value = variable(environment, name); !value.empty()) return value;
+  return "";
+}
+
+std::string profile_name(const AwsSources& sources) {
+  const std::string named = sources.profile.empty()
+                                ? first_variable(sources.environment, {"AWS_PROFILE", "AWS_DEFAULT_PROFILE"})
+                                : sources.profile;
+  return named.empty() ? "default" : named;
 }
 
 bool is_complete(const AwsCredentials& one) { return !one.key_id.empty() && !one.secret.empty(); }
@@ -44,14 +61,13 @@ bool is_complete(const AwsCredentials& one) { return !one.key_id.empty() && !one
 
 std::expected<std::optional<AwsCredentials>, std::string> configured_aws_credentials(const AwsSources& sources) {
   const Environment& environment = sources.environment;
-  AwsCredentials of_environment{variable(environment, "AWS_ACCESS_KEY_ID"),
-                                variable(environment, "AWS_SECRET_ACCESS_KEY"),
+  AwsCredentials of_environment{first_variable(environment, {"AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY"}),
+                                first_variable(environment, {"AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY"}),
                                 variable(environment, "AWS_SESSION_TOKEN")};
   if (sources.profile.empty() && is_complete(sources.given)) return sources.given;
   if (sources.profile.empty() && is_complete(of_environment)) return of_environment;
 
-  const std::string named = sources.profile.empty() ? variable(environment, "AWS_PROFILE") : sources.profile;
-  const std::string name = named.empty() ? "default" : named;
+  const std::string name = profile_name(sources);
   Profile profile;
   const bool in_config = read_profile(sources.config_file, name, profile);
   const bool in_credentials = read_profile(sources.credentials_file, name, profile);
@@ -63,6 +79,30 @@ std::expected<std::optional<AwsCredentials>, std::string> configured_aws_credent
   const AwsCredentials of_profile{profile["aws_access_key_id"], profile["aws_secret_access_key"],
                                   profile["aws_session_token"]};
   return is_complete(of_profile) ? std::optional(of_profile) : std::nullopt;
+}
+
+AwsSettings aws_settings(const AwsSources& sources) {
+  Profile profile;
+  read_profile(sources.config_file, profile_name(sources), profile);
+  read_profile(sources.credentials_file, profile_name(sources), profile);
+  read_profile(sources.config_file, "services " + profile["services"], profile);
+  const auto setting = [&](const char* key, std::initializer_list<const char*> variables) {
+    const std::string value = first_variable(sources.environment, variables);
+    return value.empty() ? profile[key] : value;
+  };
+  const auto is = [&](std::string_view value, const char* key, const char* name) {
+    return artifact::lowered(setting(key, {name})) == value;
+  };
+  AwsSettings out{
+      .region = setting("region", {"AWS_REGION", "AWS_DEFAULT_REGION"}),
+      .s3_endpoint = setting("s3.endpoint_url", {"AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"}),
+      .ca_bundle = setting("ca_bundle", {"AWS_CA_BUNDLE"}),
+      .verifies_checksums = !is("when_required", "response_checksum_validation", "AWS_RESPONSE_CHECKSUM_VALIDATION"),
+      .is_dual_stack = is("true", "use_dualstack_endpoint", "AWS_USE_DUALSTACK_ENDPOINT"),
+      .is_fips = is("true", "use_fips_endpoint", "AWS_USE_FIPS_ENDPOINT")};
+  if (out.s3_endpoint.empty()) out.s3_endpoint = profile["endpoint_url"];
+  if (is("true", "ignore_configured_endpoint_urls", "AWS_IGNORE_CONFIGURED_ENDPOINT_URLS")) out.s3_endpoint.clear();
+  return out;
 }
 
 std::string aws_role_path(std::string_view roles) {

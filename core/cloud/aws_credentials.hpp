@@ -24,6 +24,17 @@ struct AwsSources {
 /// Returns nullopt if no source has credentials. Fails if a named profile is missing or needs an unsupported feature.
 std::expected<std::optional<AwsCredentials>, std::string> configured_aws_credentials(const AwsSources& sources);
 
+/// What AWS's tools read besides credentials. A variable takes precedence over the profile.
+struct AwsSettings {
+  std::string region{};
+  std::string s3_endpoint{};
+  std::string ca_bundle{};
+  bool verifies_checksums = true;
+  bool is_dual_stack = false;
+  bool is_fips = false;
+};
+AwsSettings aws_settings(const AwsSources& sources);
+
 inline constexpr const char* aws_roles_path = "iam/security-credentials/";
 /// Returns the metadata path of the credentials of the first role in the list.
 std::string aws_role_path(std::string_view roles);

@@ -26,6 +26,8 @@ void sign_for_aws(world::CallHttp& call, const AwsCredentials& credentials, cons
                                                     {"x-amz-date", moment}};
   if (service == "s3") signed_headers["x-amz-content-sha256"] = digest(call.body);
   if (!credentials.session_token.empty()) signed_headers["x-amz-security-token"] = credentials.session_token;
+  for (const auto& [name, values] : call.headers)
+    if (name.starts_with("x-amz-")) signed_headers.emplace(name, values.front());
   std::string names;
   std::string lines;
   for (const auto& [name, value] : signed_headers) {

@@ -181,7 +181,13 @@ std::string Fingerprint::on(const world::HttpAnswered& answer) {
   const MetadataRow& row = metadata_rows[row_];
   const auto failure = [&](std::string_view why) {
     token_.reset();  // it may have expired
-    return fmt::format("{}: {}", row.path, why);
+    std::string error = fmt::format("{}: {}", row.path, why);
+    // The first item shows that the service works. Another that keeps failing must not hold back the rest.
+    constexpr int tries_of_an_item = 3;
+    if (row_ == first_row_of(service_.cloud) || ++failures_ < tries_of_an_item) return error;
+    facts_.unread.push_back(std::move(error));
+    advance();
+    return std::string();
   };
   if (!answer.error.empty()) return failure(answer.error);
   if (!is_ok && answer.status != 404) return failure(fmt::format("status {}", answer.status));
@@ -190,9 +196,14 @@ std::string Fingerprint::on(const world::HttpAnswered& answer) {
   if (body.empty() && row_ == first_row_of(service_.cloud))
     return failure("not found; this is not the metadata service of " + service_.cloud);
   if (!body.empty() && !add_facts(facts_, row, body)) return failure("the response is not valid JSON");
-  ++row_;
-  if (!next()) add_link(facts_, service_.cloud);
+  advance();
   return "";
+}
+
+void Fingerprint::advance() {
+  ++row_;
+  failures_ = 0;
+  if (!next()) add_link(facts_, service_.cloud);
 }
 
 }  // namespace core::cloud

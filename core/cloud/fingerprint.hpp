@@ -12,6 +12,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/world/calls.hpp"
 
@@ -25,7 +26,8 @@ inline constexpr std::size_t max_cloud_attributes = 256;
 struct InstanceFacts {
   std::map<std::string, std::string> attributes;
   std::map<std::string, std::string> links;
-  std::size_t omitted = 0;  // attributes that exceed a limit or are not UTF-8
+  std::size_t omitted = 0;            // attributes that exceed a limit or are not UTF-8
+  std::vector<std::string> unread{};  // the errors of the items that were skipped
 };
 
 class Fingerprint {
@@ -40,11 +42,13 @@ class Fingerprint {
   const InstanceFacts& result() const { return facts_; }
 
  private:
+  void advance();
   bool needs_token() const { return service_.cloud == "aws" && !token_; }
 
   world::MetadataService service_;
   std::size_t row_;                   // of the next request, in the table in fingerprint.cpp
   std::optional<std::string> token_;  // AWS only; empty if the service issued none
+  int failures_ = 0;                  // of that request
   InstanceFacts facts_;
 };
 

@@ -12,9 +12,7 @@ namespace {
 
 using artifact::escaped;
 
-std::string endpoint_from(const Environment& environment, bool is_s3) {
-  std::string endpoint = variable(environment, is_s3 ? "AWS_ENDPOINT_URL_S3" : "STORAGE_EMULATOR_HOST");
-  if (endpoint.empty() && is_s3) endpoint = variable(environment, "AWS_ENDPOINT_URL");
+std::string endpoint_url(std::string endpoint, bool is_s3) {
   if (!endpoint.empty() && !endpoint.contains("://")) endpoint.insert(0, is_s3 ? "https://" : "http://");
   return std::string(templates::trim_any(endpoint, "/", false, true));
 }
@@ -33,18 +31,33 @@ std::string first_xml_text(const std::string& document, std::string_view path) {
 }  // namespace
 
 ObjectStore::ObjectStore(const artifact::Source& source, const Environment& environment)
-    : is_s3_(source.kind == artifact::Source::Kind::s3), location_(source.object) {
-  if (location_.endpoint.empty()) location_.endpoint = endpoint_from(environment, is_s3_);
+    : is_s3_(source.kind == artifact::Source::Kind::s3),
+      location_(source.object),
+      endpoint_(endpoint_url(is_s3_ ? aws_settings({.environment = environment}).s3_endpoint
+                                    : variable(environment, "STORAGE_EMULATOR_HOST"),
+                             is_s3_)) {}
+
+void ObjectStore::configure(const AwsSettings& settings) {
+  settings_ = settings;
+  endpoint_ = endpoint_url(settings.s3_endpoint, true);
+  // As in Nomad, the machine's usual region says nothing about another server, unless the job names a profile for it.
+  if (!location_.names_region && (location_.endpoint.empty() || !location_.profile.empty()))
+    correct_region(settings.region);
 }
 
 world::CallHttp ObjectStore::request(const std::string& target, const StoreCredentials& credentials,
                                      WallTime now) const {
-  std::string endpoint = location_.endpoint;
+  std::string endpoint = location_.endpoint.empty() ? endpoint_ : location_.endpoint;
+  const std::string service =
+      std::string(settings_.is_fips ? "s3-fips." : "s3.") + (settings_.is_dual_stack ? "dualstack." : "");
   if (endpoint.empty())
-    endpoint = is_s3_ ? "https://s3." + location_.region + '.' + location_.domain : "https://storage.googleapis.com";
+    endpoint =
+        is_s3_ ? "https://" + service + location_.region + '.' + location_.domain : "https://storage.googleapis.com";
   world::CallHttp call{.url = endpoint + target, .to_service = true};
   if (!is_s3_ && !credentials.google_token.empty())
     call.headers["Authorization"] = {"Bearer " + credentials.google_token};
+  if (settings_.verifies_checksums && target.find('/', 1) != std::string::npos)
+    call.headers["x-amz-checksum-mode"] = {"ENABLED"};  // for an object
   if (is_s3_ && credentials.aws) sign_for_aws(call, *credentials.aws, location_.region, "s3", now);
   return call;
 }
@@ -105,5 +118,12 @@ bool ObjectStore::correct_region(const std::string& region) {
   location_.region = region;
   return true;
 }
+
+bool is_transient_error(std::string_view code) {
+  return code.starts_with("RequestTimeout") || code.contains("Throttl") || code.contains("LimitExceeded") ||
+         code == "SlowDown" || code == "TooManyRequestsException" || code == "PriorRequestNotComplete";
+}
+
+std::string region_in_error(const std::string& body) { return first_xml_text(body, "Error/Region"); }
 
 }  // namespace core::cloud

@@ -8,6 +8,7 @@
 
 #include "core/artifact/source.hpp"
 #include "core/base/time.hpp"
+#include "core/cloud/aws_credentials.hpp"
 #include "core/cloud/aws_signature.hpp"
 #include "core/cloud/requests.hpp"
 #include "core/world/calls.hpp"
@@ -27,10 +28,17 @@ struct ObjectPage {
   std::string next;  // the token of the next page; empty on the last one
 };
 
+/// Whether an error code asks for another try, whatever the response's status.
+bool is_transient_error(std::string_view code);
+/// The region that S3 expected in a signature that it has refused, or "".
+std::string region_in_error(const std::string& body);
+
 class ObjectStore {
  public:
   /// `source` must be of the kind s3 or gcs. The environment can replace the vendor's endpoint.
   ObjectStore(const artifact::Source& source, const Environment& environment);
+  /// For S3. What the source names takes precedence.
+  void configure(const AwsSettings& settings);
 
   /// `version` is an S3 version ID or a GCS generation; empty selects the latest.
   world::CallHttp get(const std::string& key, const std::string& version, const StoreCredentials& credentials,
@@ -50,6 +58,8 @@ class ObjectStore {
 
   bool is_s3_;
   artifact::ObjectLocation location_;
+  std::string endpoint_;  // used if the source names none
+  AwsSettings settings_{.verifies_checksums = false};
 };
 
 }  // namespace core::cloud

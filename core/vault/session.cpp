@@ -29,7 +29,8 @@ void Session::take_up(std::string token) {
   token_ = std::move(token);
   is_known_ = false;
   ends_ = Instant::never();
-  due_ = {};
+  // A token that may expire is checked only when the task starts again, because a new one would restart the task.
+  due_ = wish_.may_expire ? Instant::never() : Instant{};
 }
 
 void Session::need(Now now) {

@@ -63,9 +63,10 @@ struct FetchArtifact {
 struct ArtifactFetched {
   WorkToken token;
   std::string error;
-  bool recoverable = false;  // a restart of the task may succeed; the real host sets it with every error
-  std::uint16_t status = 0;  // the HTTP error status, such as 404 or 503
-  bool interrupted = false;  // the DNS lookup or the connection failed, or the transfer was cut short
+  bool recoverable = false;         // a restart of the task may succeed; the real host sets it with every error
+  std::uint16_t status = 0;         // the HTTP error status, such as 404 or 503
+  bool interrupted = false;         // the DNS lookup or the connection failed, or the transfer was cut short
+  std::uint64_t requests_done = 0;  // the requests to an object store that have succeeded, in all attempts
 };
 /// Effect: atomically move a staged artifact to its destination and sync it. On error the destination is unchanged. The
 /// staging area must exist and is always removed. Answered by TaskFileWritten. After EndWork the artifact is installed
@@ -231,7 +232,7 @@ BOOST_DESCRIBE_STRUCT(MetadataService, (), (cloud, url))
 BOOST_DESCRIBE_STRUCT(FetchArtifact, (),
                       (token, key, source, options, headers, mode, destination, insecure, owner, limits, resumes,
                        instance))
-BOOST_DESCRIBE_STRUCT(ArtifactFetched, (), (token, error, recoverable, status, interrupted))
+BOOST_DESCRIBE_STRUCT(ArtifactFetched, (), (token, error, recoverable, status, interrupted, requests_done))
 BOOST_DESCRIBE_STRUCT(InstallArtifact, (), (token, key, staged))
 BOOST_DESCRIBE_STRUCT(AllocFileChange, (), (kind, path, bytes, offset, mode, uid, gid))
 BOOST_DESCRIBE_STRUCT(ChangeAllocFiles, (), (token, alloc_id, changes))

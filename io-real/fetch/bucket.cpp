@@ -8,6 +8,7 @@
 
 #include "io-real/fetch/beneath.hpp"
 #include "io-real/fetch/bucket_credentials.hpp"
+#include "io-real/host/system/files.hpp"
 
 namespace io_real::fetch {
 namespace {
@@ -38,13 +39,19 @@ Bucket::Bucket(const Curl& curl, const Order& order, const Source& source, std::
       source_(source),
       home_(std::move(home)),
       prefix_(source.object.key),
-      http_(curl),
+      settings_(source.kind == Source::Kind::s3 ? core::cloud::aws_settings(aws_sources(order, source.object, home_))
+                                                : core::cloud::AwsSettings{}),
+      http_(curl, settings_.ca_bundle),
       store_(source, order.env) {
+  if (source.kind == Source::Kind::s3) store_.configure(settings_);
   if (!prefix_.empty() && !prefix_.ends_with('/')) prefix_ += '/';
 }
 
 // Runs `request` with valid credentials, and once more if the response names the bucket's real region.
 Report Bucket::send(const std::function<Report()>& request) {
+  if (!settings_.ca_bundle.empty() && !host::read_small_file(settings_.ca_bundle))
+    return {"cannot read the CA bundle " + settings_.ca_bundle +
+            ": it must exist and be in client.artifact.filesystem_isolation_extra_paths"};
   if (const core::WallTime now = signing_time(); now.unix_ns >= credentials_expire_.unix_ns) {
     auto found = find_credentials(http_, order_, source_, home_);
     if (!found) return found.error();
@@ -52,10 +59,16 @@ Report Bucket::send(const std::function<Report()>& request) {
     credentials_expire_ = {now.unix_ns + credentials_lifetime.count()};
   }
   Report report = request();
-  if (report.status != 0 && store_.correct_region(http_.response().bucket_region)) report = request();
+  const Response& response = http_.response();
+  if (report.status != 0 &&
+      store_.correct_region(response.bucket_region.empty() ? core::cloud::region_in_error(response.body)
+                                                           : response.bucket_region))
+    report = request();
+  if (report.error.empty()) ++requests_done_;
   if (report.status == 0) return report;
-  if (const std::string code = store_.error_code(http_.response().body); !code.empty())
-    report.error += " (" + code + ')';
+  const std::string code = store_.error_code(response.body);
+  if (!code.empty()) report.error += " (" + code + ')';
+  report.interrupted = core::cloud::is_transient_error(code);
   if (credentials_.is_anonymous() && (report.status == 401 || report.status == 403))
     report.error += credentials_hint(order_, source_);
   return report;
@@ -68,11 +81,12 @@ Report Bucket::fetch_key(const std::string& key, const std::string& version, con
   return send([&] {
     const core::world::CallHttp request = store_.get(key, version, credentials_, signing_time());
     Download what = download_of(request, max_bytes, insecure);
+    what.verifies = settings_.verifies_checksums;
     Report report = http_.download(what, path, progress);
     const Response& response = http_.response();
     if (response.redirect.empty() || !response.bucket_region.empty()) return report;
     // A gateway may redirect to a signed URL. Our credentials stay behind.
-    what = {core::artifact::parse_url(response.redirect), {}, insecure, "", max_bytes};
+    what = {core::artifact::parse_url(response.redirect), {}, insecure, "", max_bytes, nullptr, what.verifies};
     if (source_.kind == Source::Kind::s3) what.headers["Accept-Encoding"] = "identity";
     return http_.download(what, path, progress);
   });

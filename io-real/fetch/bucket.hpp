@@ -9,6 +9,7 @@
 #include <string>
 
 #include "core/artifact/source.hpp"
+#include "core/cloud/aws_credentials.hpp"
 #include "core/cloud/object_store.hpp"
 #include "io-real/fetch/download.hpp"
 #include "io-real/fetch/order.hpp"
@@ -32,6 +33,7 @@ class Bucket {
   bool has_objects() const { return listed_ > 0; }
   /// Downloads the objects below "KEY/" into `folder`, which it creates. `max_bytes` limits their total size.
   Report fetch_prefix(const std::string& folder, std::uint64_t max_bytes);
+  std::uint64_t requests_done() const { return requests_done_; }
 
  private:
   Report send(const std::function<Report()>& request);
@@ -44,6 +46,8 @@ class Bucket {
   const core::artifact::Source& source_;
   std::string home_;
   std::string prefix_;
+  core::cloud::AwsSettings settings_;
+  std::uint64_t requests_done_ = 0;
   HttpSession http_;
   core::cloud::ObjectStore store_;
   core::cloud::StoreCredentials credentials_;

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/base/text.hpp"
 #include "core/cloud/aws_credentials.hpp"
 #include "core/cloud/google_credentials.hpp"
 #include "core/cloud/metadata.hpp"
@@ -67,19 +68,15 @@ FoundCredentials aws_instance_credentials(HttpSession& http, const core::world::
 
 FoundCredentials aws_credentials(HttpSession& http, const Order& order, const core::artifact::ObjectLocation& object,
                                  const std::string& home) {
-  auto configured =
-      cloud::configured_aws_credentials({.given = {object.access_key_id, object.access_key_secret, object.access_token},
-                                         .environment = order.env,
-                                         .profile = object.profile,
-                                         .credentials_file = read_copy(home, aws_keys_file).value_or(""),
-                                         .config_file = read_copy(home, aws_config_file).value_or("")});
+  auto configured = cloud::configured_aws_credentials(aws_sources(order, object, home));
   if (!configured) {
     const bool has_files = read_copy(home, aws_keys_file) || read_copy(home, aws_config_file);
     return std::unexpected(
         Report{configured.error() +
                (has_files ? "" : ": add the agent's ~/.aws to client.artifact.filesystem_isolation_extra_paths")});
   }
-  if (*configured || order.artifact.instance.cloud != "aws")
+  if (*configured || order.artifact.instance.cloud != "aws" ||
+      core::base::lower_case(cloud::variable(order.env, "AWS_EC2_METADATA_DISABLED")) == "true")
     return cloud::StoreCredentials{.aws = std::move(*configured)};
   return aws_instance_credentials(http, order.artifact.instance);
 }
@@ -134,6 +131,15 @@ FoundCredentials find_credentials(HttpSession& http, const Order& order, const S
 
 core::WallTime signing_time() {
   return {std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count()};
+}
+
+cloud::AwsSources aws_sources(const Order& order, const core::artifact::ObjectLocation& object,
+                              const std::string& home) {
+  return {.given = {object.access_key_id, object.access_key_secret, object.access_token},
+          .environment = order.env,
+          .profile = object.profile,
+          .credentials_file = read_copy(home, aws_keys_file).value_or(""),
+          .config_file = read_copy(home, aws_config_file).value_or("")};
 }
 
 }  // namespace io_real::fetch

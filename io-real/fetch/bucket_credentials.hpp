@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/artifact/source.hpp"
+#include "core/cloud/aws_credentials.hpp"
 #include "core/cloud/object_store.hpp"
 #include "io-real/fetch/download.hpp"
 #include "io-real/fetch/order.hpp"
@@ -27,6 +28,9 @@ std::vector<HomeFile> credential_files(const Order& order, const core::artifact:
 std::expected<core::cloud::StoreCredentials, Report> find_credentials(HttpSession& http, const Order& order,
                                                                       const core::artifact::Source& source,
                                                                       const std::string& home);
+
+core::cloud::AwsSources aws_sources(const Order& order, const core::artifact::ObjectLocation& object,
+                                    const std::string& home);
 
 /// Reads the system clock, for signatures.
 core::WallTime signing_time();

@@ -61,8 +61,9 @@ class Transfer {
         easy_(easy),
         written_(progress.bytes),
         validator_(progress.validator),
+        checksum_(progress.checksum),
         response_(response) {}
-  Report run();
+  Report run(const std::string& ca_file);
   /// Returns true if the response had `Content-Encoding: gzip`.
   bool is_gzip_encoded() const { return is_gzip_encoded_; }
 
@@ -80,6 +81,8 @@ class Transfer {
   CURL* easy_;
   std::uint64_t& written_;
   std::string& validator_;
+  StoreChecksum& checksum_;
+  std::map<std::string, std::string> headers_;
   Response& response_;
   std::string error_;  // an error raised by our callbacks, not by libcurl
   std::string next_validator_;
@@ -148,12 +151,16 @@ void Transfer::set_up_api(const core::world::CallHttp& request) {
   set(CURLOPT_POSTFIELDS, request.body.c_str());
 }
 
-Report Transfer::run() {
+Report Transfer::run(const std::string& ca_file) {
   if (validator_.empty()) written_ = 0;  // resuming is unsafe without a validator
   response_ = {};
   curl_.easy_reset(easy_);
   curl_slist* headers = nullptr;
   set_up(easy_, headers);
+  if (!ca_file.empty()) {
+    curl_.easy_setopt(easy_, CURLOPT_CAINFO_BLOB, nullptr);
+    curl_.easy_setopt(easy_, CURLOPT_CAINFO, ca_file.c_str());
+  }
   const CURLcode code = curl_.easy_perform(easy_);
   long status = 0;
   curl_.easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &status);
@@ -190,6 +197,7 @@ std::size_t Transfer::take_header(std::string_view line) {
   while (line.ends_with('\n') || line.ends_with('\r')) line.remove_suffix(1);
   if (line.starts_with("HTTP/")) {  // start of a new response, such as after a redirect
     next_validator_.clear();
+    headers_.clear();
     is_part_ = false;
     is_gzip_encoded_ = false;
     return size;
@@ -201,6 +209,7 @@ std::size_t Transfer::take_header(std::string_view line) {
                          [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
   std::string_view value = line.substr(colon + 1);
   value.remove_prefix(std::min(value.find_first_not_of(" \t"), value.size()));
+  if (what_.verifies) headers_[name].append(headers_[name].empty() ? "" : ",").append(value);
   // A weak ETag ("W/...") does not guarantee identical bytes.
   if (name == "etag" && !value.starts_with("W/")) next_validator_ = value;
   if (name == "last-modified" && next_validator_.empty()) next_validator_ = value;
@@ -224,7 +233,10 @@ bool Transfer::begin_body() {
   if (has_changed_) return false;
   if (status == 206 && written_ > 0 && !is_part_)
     return error_ = "the server sent a different byte range than requested", false;
-  if (status == 200) written_ = 0;
+  if (status == 200) {
+    written_ = 0;
+    checksum_ = store_checksum(headers_);
+  }
   validator_ = next_validator_;
   if (::ftruncate(file_.get(), static_cast<off_t>(written_)) != 0 ||
       ::lseek(file_.get(), static_cast<off_t>(written_), SEEK_SET) < 0)
@@ -302,7 +314,7 @@ Report HttpSession::call(const core::world::CallHttp& request, std::uint64_t max
   const Download what = download_of(request, max_bytes, insecure);
   if (std::string error = check_headers(what); !error.empty()) return {error};
   Progress progress;
-  return Transfer(curl_, easy_.get(), what, Fd(), progress, response_).run();
+  return Transfer(curl_, easy_.get(), what, Fd(), progress, response_).run(ca_file_);
 }
 
 Report HttpSession::download(const Download& what, const std::string& path, Progress& progress) {
@@ -311,7 +323,11 @@ Report HttpSession::download(const Download& what, const std::string& path, Prog
   Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
   if (!file) return {errno_text("open " + path, errno)};
   Transfer transfer(curl_, easy_.get(), what, std::move(file), progress, response_);
-  Report report = transfer.run();
+  Report report = transfer.run(ca_file_);
+  if (std::string damage = report.error.empty() ? verify_object(path, progress.checksum) : ""; !damage.empty()) {
+    progress = {};
+    return {.error = std::move(damage), .interrupted = true};
+  }
   if (report.error.empty() && transfer.is_gzip_encoded() && !wants_it_encoded(what)) {
     report.error = decode_gzip(path, what.max_bytes);
     progress = {};  // a decoded file cannot be resumed

@@ -10,6 +10,7 @@
 #include "core/world/calls.hpp"
 #include "io-real/fetch/libraries.hpp"
 #include "io-real/fetch/order.hpp"
+#include "io-real/fetch/store_checksum.hpp"
 
 namespace io_real::fetch {
 
@@ -22,6 +23,7 @@ struct Download {
   /// Set for a request to a cloud's API, whose method, body, timeout and use of a proxy then apply. Such a request
   /// follows no redirect, because its headers contain credentials.
   const core::world::CallHttp* api = nullptr;
+  bool verifies = false;  // the checksum that an object store sends
 };
 
 /// The state of a partial download, carried from one attempt to the next.
@@ -29,6 +31,7 @@ struct Progress {
   std::uint64_t bytes = 0;
   std::string validator;  // ETag or Last-Modified, so that a resume cannot mix two versions
   bool complete = false;
+  StoreChecksum checksum{};  // a response with the rest of an object has none
 };
 
 /// Details of the last response.
@@ -44,7 +47,9 @@ Report download(const Curl& curl, const Download& what, const std::string& path,
 /// Sends requests one after the other, and reuses their connections.
 class HttpSession {
  public:
-  explicit HttpSession(const Curl& curl) : curl_(curl), easy_(curl.easy_init(), curl.easy_cleanup) {}
+  /// `ca_file` replaces the system's certificate authorities.
+  explicit HttpSession(const Curl& curl, std::string ca_file = "")
+      : curl_(curl), ca_file_(std::move(ca_file)), easy_(curl.easy_init(), curl.easy_cleanup) {}
   Report download(const Download& what, const std::string& path, Progress& progress);
   /// Reads a response of at most `max_bytes` into response().body.
   Report call(const core::world::CallHttp& request, std::uint64_t max_bytes, bool insecure = false);
@@ -52,6 +57,7 @@ class HttpSession {
 
  private:
   const Curl& curl_;
+  std::string ca_file_;
   std::unique_ptr<CURL, void (*)(CURL*)> easy_;
   Response response_;
 };

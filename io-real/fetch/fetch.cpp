@@ -225,7 +225,8 @@ void Fetcher::Impl::on_report(Fetch& fetch) {
   }
   fetch.stage = failed ? Stage::resumable : Stage::staged;
   if (failed && !report.can_resume()) fetch.close();
-  tell(world::ArtifactFetched{fetch.token, report.error, failed, report.status, report.interrupted});
+  tell(world::ArtifactFetched{fetch.token, report.error, failed, report.status, report.interrupted,
+                              report.requests_done});
 }
 
 void Fetcher::Impl::on_process_ended(std::uint64_t life, Fetch& fetch) {

@@ -5,10 +5,10 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
+#include <sstream>
 
 #include "core/describe/json.hpp"
 
@@ -57,19 +57,21 @@ std::optional<Order> decode_order(std::string_view bytes) {
   return std::move(*order);
 }
 
-// The first line holds the status and the `interrupted` flag, and the error follows: "503 0\nbad response code: 503".
+// The first line holds the status, `interrupted` and `requests_done`, and the error follows: "503 0 7\nbad response
+// code: 503".
 std::string encode_report(const Report& report) {
-  const std::string head = std::to_string(report.status) + (report.interrupted ? " 1\n" : " 0\n");
+  const std::string head = std::to_string(report.status) + (report.interrupted ? " 1 " : " 0 ") +
+                           std::to_string(report.requests_done) + '\n';
   return head + readable(report.error, max_report_bytes - head.size());
 }
 
 std::optional<Report> decode_report(std::string_view bytes) {
   Report report;
-  const auto [end, error] = std::from_chars(bytes.data(), bytes.data() + bytes.size(), report.status);
-  bytes.remove_prefix(static_cast<std::size_t>(end - bytes.data()));
-  report.interrupted = bytes.starts_with(" 1\n");
-  if (error != std::errc{} || (!report.interrupted && !bytes.starts_with(" 0\n"))) return std::nullopt;
-  report.error = bytes.substr(3);
+  const std::size_t end = bytes.find('\n');
+  std::istringstream head{std::string(bytes.substr(0, end))};
+  if (end == std::string_view::npos || !(head >> report.status >> report.interrupted >> report.requests_done))
+    return std::nullopt;
+  report.error = bytes.substr(end + 1);
   return report;
 }
 

@@ -37,6 +37,7 @@ struct Report {
   std::string error;  // empty on success
   std::uint16_t status = 0;
   bool interrupted = false;  // same meaning as ArtifactFetched::interrupted
+  std::uint64_t requests_done = 0;
 
   /// Returns true if the failure can be retried, in which case the sandboxed worker waits for a command.
   bool can_resume() const { return status != 0 || interrupted; }

@@ -60,6 +60,7 @@ class Worker {
   }
   /// Makes one fetch attempt, skipping the downloads that an earlier attempt completed.
   Report attempt();
+  std::uint64_t requests_done() const { return bucket_ ? bucket_->requests_done() : 0; }
 
  private:
   std::string path(const char* name) const { return folder_ + '/' + name; }
@@ -265,6 +266,7 @@ Report fetch_confined(const Order& order, const Source& source, const std::strin
   Worker worker(order, source, confined.folder, *curl, *archive);
   while (true) {
     Report report = worker.attempt();
+    report.requests_done = worker.requests_done();
     if (!report.can_resume()) return report;
     if (!host::write_all(keeper, encode_report(report)) || !receive_command(keeper)) return report;
   }

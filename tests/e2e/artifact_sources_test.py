@@ -138,6 +138,38 @@ class FaultsTest(ArtifactStage):
         self.assertEqual(list(pathlib.Path(self.folder).rglob("stolen")), [])
         self.assert_hidden(*KEYS.values())
 
+    def test_each_request_has_its_retries_and_checksums_are_verified(self):
+        def encoded(digits):
+            return base64.b64encode(bytes.fromhex(digits)).decode()
+
+        def sends(data, headers):
+            return [lambda request: (200, data, headers if request.headers["x-amz-checksum-mode"] else {})] * 4
+        # The check values of these algorithms are those of "123456789".
+        sums = {"crc32": "cbf43926", "crc32c": "e3069283", "crc64nvme": "ae8b14860a799888",
+                "sha256": hashlib.sha256(b"123456789").hexdigest()}
+        headers = {kind: {f"x-amz-checksum-{kind}": encoded(digits)} for kind, digits in sums.items()}
+        headers["google"] = {"x-goog-hash": "other=AA==, crc32c=" + encoded(sums["crc32c"])}
+        s3 = S3(self, {f"many/{number}": b"x" for number in range(6)})
+        s3.troubles = {key: [lambda request: (400, "<Error><Code>RequestTimeout</Code></Error>")] for key in s3.objects}
+        wanted = {"many/": dict.fromkeys("012345", "x"), "parts": {"parts": "x"}, "unpacked": {"unpacked": "x"}}
+        s3.troubles["parts"] = sends(b"x", {"x-amz-checksum-crc32": "AAAAAA==-2"})
+        s3.troubles["unpacked"] = sends(b"x", {**headers["google"], "x-goog-stored-content-encoding": "gzip"})
+        for kind, header in headers.items():
+            s3.troubles |= {kind: sends(b"123456789", header), "bad-" + kind: sends(b"123456780", header)}
+            wanted |= {kind: {kind: "123456789"}, "bad-" + kind: ("error", "the object is damaged")}
+        self.start()
+        self.expect({key: (artifact(f"s3::{s3.url}/bucket/{key}", **KEYS), result) for key, result in wanted.items()})
+
+    def test_a_profile_names_the_endpoint_the_region_and_the_authority(self):
+        s3 = S3(self, OBJECTS)
+        self.start(passed={"AWS_CONFIG_FILE": self.write("aws", (
+            "[default]\nregion = attic\nservices = own\naws_access_key_id = ID\naws_secret_access_key = SECRET\n"
+            f"[services own]\ns3 =\n  endpoint_url = {s3.url}\nsts =\n  endpoint_url = http://127.0.0.1:1\n"
+            "[profile private]\nca_bundle = /missing.pem\n"))})
+        self.expect({"default": (artifact("s3://bucket/hello.txt", "file"), "hello"),
+                     "private": (artifact("s3://127.0.0.1:1/bucket/a", aws_profile="private"), ("error", "CA bundle /missing"))})
+        self.assertIn("/attic/s3/", s3.asked("/hello.txt")[0]["Authorization"])
+
 
 class MercurialTest(ArtifactStage):
     def test_clone(self):

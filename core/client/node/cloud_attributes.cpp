@@ -17,6 +17,7 @@ namespace {
 
 constexpr Duration longest_wait_for_metadata = 5s;
 constexpr base::Backoff metadata_backoff{500ms, 30s};
+constexpr Duration unread_metadata_retry = 1min;
 constexpr Duration cloud_write_retry = 15s;
 
 boost::json::object facts_as_json(const std::map<std::string, std::string>& facts) {
@@ -73,9 +74,21 @@ void CloudAttributes::ask(Turn& turn) {
                               [this](Turn& next, const world::HttpAnswered& answer) { answered(next, answer); });
     return;
   }
-  apply(turn, fingerprint_->result());
+  cloud::InstanceFacts found = fingerprint_->result();
   fingerprint_.reset();
-  turn.log(world::LogLevel::info, "read the cloud attributes", {{"cloud", config_.instance.cloud}});
+  if (!found.unread.empty()) {
+    // What an earlier read found stays, because jobs may be constrained by it.
+    found.attributes.insert(facts_.attributes.begin(), facts_.attributes.end());
+    if (!facts_.links.empty()) found.links = facts_.links;
+    fingerprint_.emplace(config_.instance);
+    retry_at_ = turn.now.instant + unread_metadata_retry;
+  }
+  if (found.unread != facts_.unread)
+    for (const std::string& error : found.unread)
+      turn.log(world::LogLevel::warn, "skipped a cloud attribute, retrying later", {{"error", error}});
+  apply(turn, std::move(found));
+  if (facts_.unread.empty())
+    turn.log(world::LogLevel::info, "read the cloud attributes", {{"cloud", config_.instance.cloud}});
   if (facts_.omitted > 0)
     turn.log(world::LogLevel::warn, "omitted cloud attributes that are too long, too many or not text",
              {{"count", std::to_string(facts_.omitted)}});

@@ -123,6 +123,16 @@ TEST(Fingerprint, RefusesAnotherCloudAndBoundsWhatItKeeps) {
   EXPECT_EQ(fingerprint.result().omitted, 1002 - max_cloud_attributes);
 }
 
+TEST(Fingerprint, SkipsAnItemThatKeepsFailing) {
+  Fingerprint fingerprint({"gce", ""});
+  for (int i = 0; i < 100 && fingerprint.next(); ++i)
+    fingerprint.on(i == 0 ? world::HttpAnswered{.status = 200, .body = "a/b"}
+                   : fingerprint.next().value().url.ends_with("/tags") ? world::HttpAnswered{.status = 403}
+                                                                       : world::HttpAnswered{.status = 404});
+  EXPECT_FALSE(fingerprint.next().has_value());
+  EXPECT_EQ(fingerprint.result().unread, std::vector<std::string>{"tags: status 403"});
+}
+
 RC_GTEST_PROP(ObjectStore, AnyKeySurvivesItsUrl, (const std::string& rest)) {
   const std::string key = 'k' + rest + 'k';
   const auto source = artifact::parse_source("s3://b/" + artifact::escaped(key), {}, "file");

@@ -198,6 +198,16 @@ TEST(VaultSession, LogsInAtAMountThatIsWrittenWithSlashesAroundIt) {
   EXPECT_EQ(session.take_due(now, config).value().url, "http://vault/v1/auth/teams/jwt/login");
 }
 
+TEST(VaultSession, LeavesARestoredTokenThatMayExpireAloneUntilTheTaskStartsAgain) {
+  vault::Session session{{.role = "", .name_space = "", .may_expire = true}};
+  const Now now{{1'000'000'000}, {1'700'000'000'000'000'000}};
+  session.set_identity("jwt");
+  session.take_up("expired");
+  EXPECT_FALSE(session.take_due(now, {}).has_value());
+  session.need(now);
+  EXPECT_TRUE(session.take_due(now, {}).value().url.ends_with("lookup-self"));
+}
+
 // Vault reports whole seconds, so a lease of less than a second appears as 0. The session must not mistake this for a
 // token that never expires, which also has a lease of 0.
 TEST(VaultSession, LogsInAnewWhenARenewalGivesLessThanASecond) {

@@ -141,6 +141,7 @@ class Artifacts final : public Step {
     world::FetchArtifact fetch;  // the request for the next attempt
     Instant ends;                // deadline for all attempts together
     std::uint32_t attempts = 0;
+    std::uint64_t requests_done = 0;
     Duration pause = download_backoff.first;
     Instant retry_at = Instant::never();  // time of the next attempt; never() while a call is pending
   };
@@ -209,6 +210,11 @@ class Artifacts final : public Step {
     }
     if (fetched.error.empty()) return install(turn, index, fetched.token);
     Download& download = open_.at(index);
+    // Each request to an object store has its own retries.
+    if (std::exchange(download.requests_done, fetched.requests_done) < fetched.requests_done) {
+      download.attempts = 1;
+      download.pause = download_backoff.first;
+    }
     const Instant retry_at = turn.now.instant + download.pause;
     if (is_worth_a_retry(fetched) && download.attempts <= download.fetch.limits.retries && retry_at < download.ends) {
       download.fetch.resumes = fetched.token;
