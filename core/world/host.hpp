@@ -33,6 +33,7 @@ struct ProbeResult {
   std::string output;
   std::string error;
   std::string path;  // of the program's file, links followed
+  ErrorCode code{};  // of `error`
 };
 /// Effect: look at the machine. Answered by HostFingerprinted.
 struct FingerprintHost {
@@ -280,7 +281,7 @@ struct AllocDirListed {
   ErrorCode code{};
 };
 BOOST_DESCRIBE_STRUCT(Probe, (), (name, argv))
-BOOST_DESCRIBE_STRUCT(ProbeResult, (), (exit_code, output, error, path))
+BOOST_DESCRIBE_STRUCT(ProbeResult, (), (exit_code, output, error, path, code))
 BOOST_DESCRIBE_STRUCT(FingerprintHost, (), (token, probes, folders))
 BOOST_DESCRIBE_STRUCT(NetworkInterface, (), (device, mac_address, speed_mbits, addresses, index, flags))
 BOOST_DESCRIBE_STRUCT(HostFingerprinted, (),

@@ -393,7 +393,7 @@ void Host::Impl::look(const world::FingerprintHost& effect) {
     program.env = pad_.host_env;
     run_program(program, [this, look, probe](world::ProgramRan ran) {
       auto& result = look->probes[probe.name];
-      result = {ran.exit_code, std::move(ran.output) + std::move(ran.errors), std::move(ran.error), ""};
+      result = {ran.exit_code, std::move(ran.output) + std::move(ran.errors), std::move(ran.error), "", ran.code};
       if (const auto path = find_program(probe.argv.empty() ? "" : probe.argv.front(), pad_.path)) {
         std::error_code error;
         result.path = std::filesystem::canonical(*path, error).string();

@@ -160,22 +160,32 @@ class DevicesTest(DeviceCase):
 
     def test_the_cause_of_repeated_restarts_stays_among_the_events(self):
         plugin = self.gpus(device_group("a"))
-        plugin.fault("Fingerprint", "fail")
         self.begin(plugins.agent_config(plugin))
-        plugin.called("Fault", 3)
-        plugin.repair("Fingerprint")
         self.health_is(a=True)
+        plugin.fault("Fingerprint", "fail")
+        plugin.end_fingerprint("lost")
+        plugin.set_devices(device_group("ab"))
+        plugin.called("Fault", 3)
+        plugin.resume_fingerprint()
+        plugin.repair("Fingerprint")
+        self.health_is(a=True, b=True)
         self.node_event("fingerprinting failed: told to fail")
         self.node_event("failed: killed by the agent")
 
-    def test_a_failed_stream_gets_a_new_process(self):
+    def test_a_plugin_that_cannot_work_says_so_once(self):
+        """NVIDIA's plugin refuses the stream on a host without the driver."""
         plugin = self.gpus(device_group("a"))
-        plugin.fault("Fingerprint", "fail", once=True)
+        plugin.end_fingerprint("failed to initialize: ERROR_LIBRARY_NOT_FOUND")
         plugin.fault("Stats", "garbage")
         self.begin(plugins.agent_config(plugin))
+        plugin.called("Fingerprint", 3)
+        self.node_event("ERROR_LIBRARY_NOT_FOUND")
+        self.assertEqual([self.client.output().count("LIBRARY_NOT"), len(self.node()["Events"]), len(plugin.calls("Start"))],
+                         [1, 2, 1])
+        self.client.signal(signal.SIGHUP)
+        plugin.called("Start", 2)
+        plugin.resume_fingerprint()
         self.health_is(a=True)
-        self.node_event("fingerprinting failed: told to fail")
-        self.assertEqual(len(plugin.calls("Start")), 2)
         wait_until(lambda: "failed to collect device statistics" in self.client.output(), "the log tells of the statistics")
         self.assertIsNone(self.client.read("/v1/client/stats")["DeviceStats"])
 
@@ -187,7 +197,7 @@ class DevicesTest(DeviceCase):
         self.health_is()
 
     def test_a_plugin_without_devices_is_left_alone(self):
-        """NVIDIA's plugin ends the stream on a host without the driver, and refuses it with `enabled = false`."""
+        """A plugin may end the stream, and NVIDIA's refuses it with `enabled = false`."""
         lost, disabled = self.gpus(device_group("a"), name="lost"), self.gpus(name="disabled")
         disabled.end_fingerprint("device is not enabled")
         self.begin(plugins.agent_config(lost, disabled))

@@ -111,6 +111,9 @@ class Plugin:
         """Ends a device plugin's Fingerprint stream in place of its next message."""
         self._write("fingerprint-end", {"error": error})
 
+    def resume_fingerprint(self):
+        self._write("fingerprint-end", None)
+
     def emit(self, message, **annotations):
         """Sends a task event for each of the driver's tasks."""
         self.events.append({"message": message, "annotations": annotations})

@@ -20,6 +20,7 @@ constexpr int device_change_burst = 6;
 // NVIDIA's plugin and Nomad's example send no list at all if they find no devices.
 constexpr Duration first_device_list_timeout = 5min;
 constexpr Duration device_reserve_timeout = 1min;
+constexpr base::Backoff device_list_backoff{1s, 1min};
 constexpr base::Backoff device_stats_backoff{5s, 5min};
 constexpr std::string_view device_plugin_disabled = "device is not enabled";  // the error of Nomad's plugin library
 
@@ -39,6 +40,16 @@ void DevicePlugin::ready(Turn& turn, world::PluginId id) {
   has_stats_call_ = false;
   stats_backoff_ = {};
   give_up_at_ = turn.now.instant + first_device_list_timeout;
+  fingerprint_backoff_ = {};
+  ask_for_devices(turn);
+}
+
+void DevicePlugin::look_again(Turn& turn) {
+  if (ask_for_devices_at_ != Instant::never()) fail(turn, "restarted to look for devices again");
+}
+
+void DevicePlugin::ask_for_devices(Turn& turn) {
+  ask_for_devices_at_ = Instant::never();
   fingerprint_call_ =
       channel_.stream(turn.out, device_method("Fingerprint"), "",
                       [this](Turn& next, const plugins::Answer& answer) { fingerprint_answered(next, answer); });
@@ -62,9 +73,17 @@ void DevicePlugin::fingerprint_answered(Turn& turn, const plugins::Answer& answe
     pending_ = answer.message;
     return;
   }
-  if (answer.status != 0 && answer.error != device_plugin_disabled)
-    return fail(turn, "fingerprinting failed: " + answer.error);
-  // As in Nomad, a plugin that ends the stream has no devices. NVIDIA's does so on a host without the driver.
+  if (answer.status != 0 && answer.error != device_plugin_disabled) {
+    if (pending_ || !reported_.empty()) return fail(turn, "fingerprinting failed: " + answer.error);
+    // It may never work here, as NVIDIA's on a host without the driver. It is asked again, which costs no message.
+    set_reported(turn, {});
+    problem_ = "fingerprinting failed: " + answer.error;
+    schedule_offer(turn.now.instant);
+    fingerprint_backoff_ = device_list_backoff.next(fingerprint_backoff_);
+    ask_for_devices_at_ = turn.now.instant + fingerprint_backoff_;
+    return;
+  }
+  // As in Nomad, a plugin that ends the stream has no devices.
   turn.log(world::LogLevel::info,
            answer.status == 0 ? "device plugin has ended fingerprinting" : "device plugin is disabled",
            {{"plugin", label_}}, "client.device_mgr");
@@ -101,7 +120,7 @@ void DevicePlugin::go_down(Turn& turn) {
   state_ = State::down;
   pending_.reset();
   stats_.clear();
-  give_up_at_ = ask_for_stats_at_ = Instant::never();
+  give_up_at_ = ask_for_devices_at_ = ask_for_stats_at_ = Instant::never();
   schedule_offer(turn.now.instant);
 }
 
@@ -188,13 +207,14 @@ bool DevicePlugin::wake(Turn& turn) {
   if (channel_.deadline() <= now) channel_.wake(turn, now, turn.out);
   if (pending_ && next_read_ <= now) read_pending(turn);
   if (give_up_at_ <= now) set_reported(turn, {});
+  if (ask_for_devices_at_ <= now) ask_for_devices(turn);
   if (ask_for_stats_at_ <= now) ask_for_stats(turn);
   return offer_at_ <= now && offer(turn);
 }
 
 Instant DevicePlugin::deadline() const {
-  return std::min(
-      {channel_.deadline(), pending_ ? next_read_ : Instant::never(), give_up_at_, ask_for_stats_at_, offer_at_});
+  return std::min({channel_.deadline(), pending_ ? next_read_ : Instant::never(), give_up_at_, ask_for_devices_at_,
+                   ask_for_stats_at_, offer_at_});
 }
 
 }  // namespace core::client

@@ -37,6 +37,8 @@ class DevicePlugin {
   void handle(Turn& turn, const world::PluginAnswered& event) { channel_.handle(turn, event); }
   /// Returns why the client killed this plugin's process, or "" if it did not.
   std::string handle(Turn& turn, const world::PluginEnded& event);
+  /// Restarts a plugin that has reported only errors, because some load their library only once.
+  void look_again(Turn& turn);
   void reserve(Turn& turn, const ReserveDevices& request);
   /// Returns true if offered(), problem() or is_up() has changed.
   bool wake(Turn& turn);
@@ -61,6 +63,7 @@ class DevicePlugin {
     reporting,  // `reported_` is from this process
   };
 
+  void ask_for_devices(Turn& turn);
   void fingerprint_answered(Turn& turn, const plugins::Answer& answer);
   void read_pending(Turn& turn);
   void set_reported(Turn& turn, DeviceList list);
@@ -77,7 +80,9 @@ class DevicePlugin {
   plugins::Channel<Turn> channel_;
   State state_ = State::down;
   world::PluginCallId fingerprint_call_;
-  Instant give_up_at_ = Instant::never();  // on a first list
+  Instant give_up_at_ = Instant::never();          // on a first list
+  Instant ask_for_devices_at_ = Instant::never();  // after an error instead of a first list
+  Duration fingerprint_backoff_{};
 
   std::optional<std::string> pending_;  // the newest list, not yet read; earlier ones are dropped
   Instant next_read_;

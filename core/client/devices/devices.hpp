@@ -21,8 +21,11 @@ class Devices {
  public:
   Devices(const Config& config, Calls& calls, const Store& store, LocalNode& node);
 
-  using Hooks =
-      parts::Hooks<parts::Timer, HostKnown, ClientStarted, PluginReady, world::PluginAnswered, world::PluginEnded>;
+  using Hooks = parts::Hooks<parts::Timer, HostKnown, ClientStarted, PluginReady, world::PluginAnswered,
+                             world::PluginEnded, LookAtHostAgain>;
+  void on(Turn& turn, const LookAtHostAgain&) {
+    for (auto& [label, plugin] : plugins_) plugin.look_again(turn);
+  }
   void on(Turn&, const HostKnown& known) { boot_id_ = known.host->boot_id; }
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const PluginReady& ready);

@@ -5,7 +5,9 @@
 #include <cctype>
 
 #include <fmt/format.h>
+#include <utility>
 
+#include "core/base/backoff.hpp"
 #include "core/base/text.hpp"
 #include "core/client/node/node.hpp"
 
@@ -19,15 +21,22 @@ constexpr std::array distribution_folders{"/usr/lib/cni", "/usr/libexec/cni"};
 constexpr std::string_view system_programs = "/usr/sbin:/sbin";
 constexpr std::array bridge_plugins{"bridge", "firewall", "host-local", "loopback", "portmap"};
 
-// A plugin prints its version when it is run without arguments.
-constexpr const char* probe_script = R"(PATH="$PATH:/usr/sbin:/sbin"
+// A plugin prints its version when it is run without arguments. All run at once, so that a slow one delays no other.
+constexpr const char* probe_script = R"sh(PATH="$PATH:/usr/sbin:/sbin"
 command -v iptables >/dev/null && echo "has iptables"
 for folder; do
   for file in "$folder"/*; do
-    [ -f "$file" ] && [ -x "$file" ] && echo "plugin $file" && timeout 3 "$file" </dev/null 2>&1
+    [ -f "$file" ] && [ -x "$file" ] || continue
+    echo "plugin $file"
+    {
+      said=$(timeout -s KILL 5 "$file" </dev/null 2>&1)
+      [ $? = 137 ] && said="is slow"
+      printf 'plugin %s\n%.1000s\n' "$file" "$said"
+    } &
   done
 done
-true)";
+wait)sh";
+constexpr base::Backoff cni_probe_backoff{5s, 10min};
 
 // Matches versions such as "1.0.0" and "v1.4.1-rc1".
 bool is_version(std::string_view word) {
@@ -72,29 +81,34 @@ world::Probe CniHost::plugin_probe() const {
 }
 
 // Probe the CNI plugins in a separate request, so that the result does not wait for the slower driver probes.
-void CniHost::on(Turn& turn, const ClientStarted&) {
-  send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{{}, {plugin_probe()}, {}},
-                                 "the CNI plugins to print their versions",
-                                 [this](Turn& next, const world::HostFingerprinted& host) {
-                                   const auto result = host.probes.find(probe_name);
-                                   read_plugins(result == host.probes.end() ? "" : result->second.output);
-                                   node_.change(next, [&](model::Node& node) { describe(node); });
-                                   next.tell(CniPluginsDetected{});
-                                 });
-}
+void CniHost::on(Turn& turn, const ClientStarted&) { probe(turn, false); }
 
 void CniHost::on(Turn& turn, const LookAtHostAgain&) {
-  if (!is_detected_) return;
-  send<world::HostFingerprinted>(turn, calls_, world::FingerprintHost{{}, {plugin_probe()}, folders()},
-                                 "the CNI plugins to print their versions",
-                                 [this](Turn& next, const world::HostFingerprinted& host) {
-                                   read_networks(next, host);
-                                   // Ignore the output of a failed probe.
-                                   const auto result = host.probes.find(probe_name);
-                                   if (result != host.probes.end() && result->second.error.empty())
-                                     read_plugins(result->second.output);
-                                   node_.change(next, [&](model::Node& node) { describe(node); });
-                                 });
+  if (is_detected_) probe(turn, true);
+}
+
+void CniHost::wake(Turn& turn) {
+  if (retry_at_ <= turn.now.instant) probe(turn, false);
+}
+
+void CniHost::probe(Turn& turn, bool with_networks) {
+  retry_at_ = Instant::never();
+  send<world::HostFingerprinted>(
+      turn, calls_,
+      world::FingerprintHost{{}, {plugin_probe()}, with_networks ? folders() : std::vector<std::string>{}},
+      "the CNI plugins to print their versions",
+      [this, with_networks](Turn& next, const world::HostFingerprinted& host) {
+        if (with_networks) read_networks(next, host);
+        const auto found = host.probes.find(probe_name);
+        const std::string error = found == host.probes.end() ? "no result" : read_plugins(found->second);
+        if (!error.empty())
+          next.log(pause_ == Duration{} ? world::LogLevel::warn : world::LogLevel::debug,
+                   "failed to detect all CNI plugins, retrying", {{"error", error}});
+        pause_ = error.empty() ? Duration{} : cni_probe_backoff.next(pause_);
+        retry_at_ = error.empty() ? Instant::never() : next.now.instant + pause_;
+        node_.change(next, [&](model::Node& node) { describe(node); });
+        if (!std::exchange(is_detected_, true)) next.tell(CniPluginsDetected{});
+      });
 }
 
 void CniHost::on(Turn& turn, const HostKnown& known) {
@@ -121,27 +135,31 @@ void CniHost::read_networks(Turn& turn, const world::HostFingerprinted& host) {
     turn.log(world::LogLevel::warn, "skipping CNI network configuration", {{"error", error}});
 }
 
-void CniHost::read_plugins(const std::string& output) {
-  is_detected_ = true;
-  has_iptables_ = false;
-  plugins_.clear();
+// Returns what is worth another probe, or "". An incomplete result takes nothing away that was known.
+std::string CniHost::read_plugins(const world::ProbeResult& result) {
+  auto before = std::exchange(plugins_, {});
+  std::string error = result.error;
+  has_iptables_ = result.output.starts_with("has iptables") || (has_iptables_ && !error.empty());
   std::string type;
-  for (const std::string& line : base::split<std::string>(output, "\n")) {
-    if (line == "has iptables") has_iptables_ = true;
+  for (const std::string& line : base::split<std::string>(result.output, "\n")) {
     if (line.starts_with("plugin /")) {
       const std::string path = line.substr(std::string_view("plugin ").size());
       type = path.substr(path.rfind('/') + 1);
-      if (plugins_.contains(type))
-        type.clear();  // the first directory in the search path wins
-      else
-        plugins_[type].path = path;
+      // The first directory in the search path wins.
+      if (plugins_.try_emplace(type, Plugin{path, ""}).first->second.path != path) type.clear();
       continue;
     }
     if (type.empty() || !plugins_[type].version.empty()) continue;
+    if (line == "is slow")
+      error += (error.empty() ? "" : "; ") + plugins_[type].path + " did not print its version in time";
     const auto words = base::split<std::string>(line, " ");
     if (const auto version = std::ranges::find_if(words, is_version); version != words.end())
       plugins_[type].version = *version;
   }
+  for (auto& [name, plugin] : plugins_)
+    if (!error.empty() && plugin.version.empty()) plugin.version = before[name].version;
+  if (!result.error.empty()) plugins_.merge(before);
+  return error;
 }
 
 std::string CniHost::plugin(const std::string& type) const {

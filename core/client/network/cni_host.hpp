@@ -20,7 +20,9 @@ class CniHost {
 
   /// The CNI configuration directories that the first fingerprint must read.
   std::vector<std::string> folders() const;
-  using Hooks = parts::Hooks<HostKnown, ClientStarted, LookAtHostAgain>;
+  using Hooks = parts::Hooks<HostKnown, ClientStarted, LookAtHostAgain, parts::Timer>;
+  void wake(Turn& turn);
+  Instant deadline() const { return retry_at_; }
   void on(Turn& turn, const HostKnown& known);
   void on(Turn& turn, const ClientStarted&);
   /// Detects plugins and networks again. The agent sends this event on each reload.
@@ -58,7 +60,8 @@ class CniHost {
  private:
   world::Probe plugin_probe() const;
   void read_networks(Turn& turn, const world::HostFingerprinted& host);
-  void read_plugins(const std::string& output);
+  void probe(Turn& turn, bool with_networks);
+  std::string read_plugins(const world::ProbeResult& result);
   void describe(model::Node& node) const;
   bool can_bridge() const;
 
@@ -70,6 +73,8 @@ class CniHost {
   bool maps_by_address_ = false;
   bool is_root_ = false;
   bool is_detected_ = false;
+  Instant retry_at_ = Instant::never();  // of a probe that was incomplete
+  Duration pause_{};
   bool has_iptables_ = false;
   std::string program_path_;
   std::string first_;  // the allocation that is currently creating the first network

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/backoff.hpp"
 #include "core/client/node/node.hpp"
 #include "core/client/options.hpp"
 #include "core/client/store.hpp"
@@ -79,17 +80,33 @@ void Drivers::on(Turn& turn, const HostKnown& known) {
 }
 
 // Run the drivers' version probes after startup, so that a slow probe does not delay drivers that need no probe.
-void Drivers::on(Turn& turn, const ClientStarted&) {
+void Drivers::on(Turn& turn, const ClientStarted&) { probe(turn); }
+
+// A driver whose probe has timed out begins again after the next one. A container driver detects its engine by itself.
+void Drivers::probe(Turn& turn) {
+  static constexpr base::Backoff backoff{5s, 10min};
+  probe_at_ = Instant::never();
   world::FingerprintHost fingerprint;
   for (const auto& [name, entry] : drivers_)
-    for (world::Probe& probe : entry.driver->probes()) fingerprint.probes.push_back(std::move(probe));
+    for (world::Probe& one : entry.driver->probes())
+      if (!entry.is_probed) fingerprint.probes.push_back(std::move(one));
   if (fingerprint.probes.empty()) return;
   send<world::HostFingerprinted>(
       turn, calls_, std::move(fingerprint), "the driver version probes",
       [this](Turn& next, const world::HostFingerprinted& host) {
-        for (auto& [name, entry] : drivers_)
-          if (!entry.driver->probes().empty())
-            use(next, entry, [&](drivers::Driver& driver, drivers::Out& out) { driver.begin(next.now, host, out); });
+        const bool is_first = std::exchange(probe_pause_, backoff.next(probe_pause_)) == Duration{};
+        for (auto& [name, entry] : drivers_) {
+          if (entry.is_probed || entry.driver->probes().empty()) continue;
+          entry.is_probed =
+              drivers::find_row(name)->abilities.files == drivers::Files::image ||
+              std::ranges::none_of(entry.driver->probes(), [&](const world::Probe& one) {
+                return host.probes.contains(one.name) && host.probes.at(one.name).code == world::ErrorCode::timed_out;
+              });
+          use(next, entry, [&](drivers::Driver& driver, drivers::Out& out) { driver.begin(next.now, host, out); });
+          if (entry.is_probed) continue;
+          probe_at_ = next.now.instant + probe_pause_;
+          if (is_first) next.log(world::LogLevel::warn, "detecting a driver timed out, retrying", {{"driver", name}});
+        }
       });
 }
 
@@ -184,6 +201,7 @@ void Drivers::use_externals(Turn& turn, Use what) {
 }
 
 void Drivers::wake(Turn& turn) {
+  if (probe_at_ <= turn.now.instant) probe(turn);
   if (deadline_ > turn.now.instant) return;
   for (auto& [name, entry] : drivers_)
     if (entry.driver->deadline() <= turn.now.instant)

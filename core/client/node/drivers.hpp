@@ -34,7 +34,7 @@ class Drivers {
   void on(Turn& turn, const world::PluginTaskPrepared& event);
   void on(Turn& turn, const world::PluginTaskReleased& event);
   void wake(Turn& turn);
-  Instant deadline() const { return deadline_; }
+  Instant deadline() const { return std::min(deadline_, probe_at_); }
 
   /// Returns why the plugin may not become a driver of this node, or "" if it may.
   std::string refusal_of(const plugins::Plugin& plugin) const;
@@ -73,6 +73,7 @@ class Drivers {
     bool is_on_standby = false;
     std::optional<drivers::Found> withheld{};  // its fingerprint while on standby
     bool is_detected = false;
+    bool is_probed = false;
     std::map<world::EngineCallId, parts::Ticket> engine_calls{};  // pending calls, by the driver's call ID
   };
 
@@ -81,6 +82,7 @@ class Drivers {
   drivers::Setup setup_of(boost::json::value plugin) const;
   void note_stored_tasks(const StoredState& stored);
   void stop_awaiting_if_possible(Turn& turn);
+  void probe(Turn& turn);
   void find_deadline();
   void pass_on(Turn& turn, Entry& entry, world::Effect effect);
   void open_engine_call(Turn& turn, Entry& entry, world::EngineCallId& call, parts::Wait wait);
@@ -93,6 +95,8 @@ class Drivers {
   std::map<std::string, Entry> drivers_;
   drivers::Rows rows_;
   std::shared_ptr<const world::HostFingerprinted> host_;  // kept only for external drivers
+  Instant probe_at_ = Instant::never();
+  Duration probe_pause_{};
   bool awaits_plugins_ = false;
   bool are_plugins_named_ = false;
   Instant deadline_ = Instant::never();  // the earliest driver deadline

@@ -12,6 +12,7 @@ namespace core::client {
 namespace {
 
 constexpr Duration longest_wait_for_providers = 10s;
+constexpr Duration provider_retry = 1min;
 constexpr std::size_t max_secret_providers = 64;
 
 // Parses a NUL-separated list of provider names. Skips "nomad" and "vault", because plugins cannot replace the built-in
@@ -44,6 +45,7 @@ void SecretProviders::on(Turn& turn, const LookAtHostAgain&) {
 }
 
 void SecretProviders::wake(Turn& turn) {
+  if (retry_at_ <= turn.now.instant) list(turn);
   if (holds_start_until_ > turn.now.instant) return;
   turn.log(world::LogLevel::warn, "starting without the secret providers that have not responded yet");
   release_start();
@@ -54,6 +56,7 @@ void SecretProviders::release_start() {
 }
 
 void SecretProviders::list(Turn& turn) {
+  retry_at_ = Instant::never();
   send<world::ProgramRan>(turn, calls_, volume_helper({"plugins", folder_}), "the list of secret providers",
                           [this, round = ++round_](Turn& next, const world::ProgramRan& ran) {
                             if (round == round_) listed(next, ran);
@@ -87,10 +90,14 @@ void SecretProviders::listed(Turn& turn, const world::ProgramRan& ran) {
 
 void SecretProviders::fingerprinted(Turn& turn, const std::string& name, const world::ProgramRan& ran) {
   const auto version = read_secret_fingerprint(ran);
-  if (!version)
+  if (version)
+    failing_.erase(name);
+  else
+    retry_at_ = turn.now.instant + provider_retry;
+  if (!version && failing_.insert(name).second)
     turn.log(world::LogLevel::error, "secrets plugin failed fingerprint",
              {{"plugin", name}, {"error", version.error()}});
-  set_version(turn, name, version.value_or(""));
+  if (ran.code != world::ErrorCode::timed_out) set_version(turn, name, version.value_or(""));
   if (--unanswered_ == 0) release_start();
 }
 

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 
 #include "core/client/calls.hpp"
@@ -22,7 +23,7 @@ class SecretProviders {
   void on(Turn& turn, const HostKnown& known);
   void on(Turn& turn, const LookAtHostAgain&);
   void wake(Turn& turn);
-  Instant deadline() const { return holds_start_until_; }
+  Instant deadline() const { return std::min(holds_start_until_, retry_at_); }
 
  private:
   void list(Turn& turn);
@@ -40,6 +41,8 @@ class SecretProviders {
   std::uint64_t round_ = 0;                      // counts detection runs, to ignore outdated responses
   std::size_t unanswered_ = 0;                   // pending fingerprints in the current detection run
   Instant holds_start_until_ = Instant::never();
+  Instant retry_at_ = Instant::never();
+  std::set<std::string> failing_;  // each is logged once
 };
 
 }  // namespace core::client
