@@ -117,6 +117,7 @@ struct TaskOrder {
   std::string user{};                               // the task's `user`, or its dynamic user
   world::TaskHandle planned{};                      // from Driver::plan(), and already on disk
   std::int64_t node_cpu_mhz = 0;                    // what all tasks on the node may use
+  std::size_t name_server_count = 1;                // how often to list `name_server`
 };
 
 /// What is known about a task's next run when the client stores its intent to start it.

@@ -21,10 +21,11 @@ struct Program {
   std::string label;  // of the block, which is the file's name
   std::string path;
   std::vector<std::string> args{};
-  boost::json::value config{};  // null if the block has none
-  std::string place{};          // of the block, for messages: "agent.hcl:12:1"
+  boost::json::value config{};              // null if the block has none
+  std::string place{};                      // of the block, for messages: "agent.hcl:12:1"
+  std::vector<std::string> name_servers{};  // see world::StartPlugin
 };
-BOOST_DESCRIBE_STRUCT(Program, (), (label, path, args, config, place))
+BOOST_DESCRIBE_STRUCT(Program, (), (label, path, args, config, place, name_servers))
 
 struct Settings {
   std::vector<Program> programs{};

@@ -53,9 +53,10 @@ void Supervisor::start(Step& step) {
   id_ = ++step.last_id;
   ready_at_ = Instant::never();
   error_.clear();
+  last_logged_error_.clear();
   plain_output_.clear();
   has_panicked_ = false;
-  step.out.emplace_back(world::StartPlugin{id_, program_.label, program_.path, program_.args});
+  step.out.emplace_back(world::StartPlugin{id_, program_.label, program_.path, program_.args, program_.name_servers});
 }
 
 void Supervisor::handle(Step& step, const world::PluginStarted& event) {
@@ -156,6 +157,12 @@ void Supervisor::handle(Step& step, const world::PluginLogged& event) {
       // Go prints the cause first, and then the stacks.
       has_panicked_ = has_panicked_ || text.starts_with("panic: ") || text.starts_with("fatal error: ");
       if (has_panicked_) line.logged.level = world::LogLevel::error;
+    }
+    if (line.has_level && line.logged.level == world::LogLevel::error) {
+      std::string said = line.logged.message;
+      for (const auto& [name, value] : line.logged.fields)
+        if (name != "timestamp") said += value;
+      if (said == std::exchange(last_logged_error_, said)) line.logged.level = world::LogLevel::debug;
     }
     step.out.emplace_back(std::move(line.logged));
   }

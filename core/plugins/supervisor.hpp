@@ -104,8 +104,9 @@ class Supervisor {
   std::int64_t pid_ = 0;
   Identity identity_;
   Instant ready_at_ = Instant::never();
-  std::string error_;         // why the supervisor is ending it
-  std::string plain_output_;  // the line of its standard error that most likely explains an exit
+  std::string error_;              // why the supervisor is ending it
+  std::string plain_output_;       // the line of its standard error that most likely explains an exit
+  std::string last_logged_error_;  // its repetitions are logged at level debug
   bool has_panicked_ = false;
 };
 

@@ -10,6 +10,7 @@
 
 #include <boost/describe/class.hpp>
 #include <boost/describe/enum.hpp>
+#include <map>
 
 #include "core/base/address.hpp"
 #include "core/base/strong.hpp"
@@ -23,6 +24,7 @@ using DnsQueryId = base::Strong<struct DnsQueryIdTag>;
 /// Record types, by their numbers on the wire. A query may name any other number too.
 namespace dns_type {
 inline constexpr std::uint16_t a = 1;
+inline constexpr std::uint16_t ns = 2;
 inline constexpr std::uint16_t soa = 6;
 inline constexpr std::uint16_t aaaa = 28;
 inline constexpr std::uint16_t srv = 33;
@@ -54,13 +56,14 @@ struct DnsQueried {
   std::string cgroup;               // the cgroup v2 path of that socket; empty if the kernel does not tell
   std::vector<std::string> labels;  // the name, in the case in which it was sent
   std::uint16_t type = dns_type::a;
+  std::uint16_t message_id = 0;  // as the sender chose it
 };
 
 struct DnsRecord {
   std::string name;  // empty for the name in the query
   std::uint16_t type = dns_type::a;
   Address address{};     // A and AAAA use the IP address, and SRV uses the port
-  std::string target{};  // SRV only
+  std::string target{};  // SRV and NS only
 };
 enum class DnsCode { no_error, server_failure, no_such_name, refused };
 BOOST_DESCRIBE_ENUM(DnsCode, no_error, server_failure, no_such_name, refused)
@@ -82,20 +85,46 @@ struct ForwardDns {
   DnsQueryId query;
   Address to;
   Duration timeout{};
+  std::string zone{};  // the interface of a link-local address
 };
-/// Event: with an error, nothing was relayed and the query is still open. SERVFAIL and REFUSED are errors.
+/// Event: with an error, nothing was relayed. Responses after which a resolver asks its next server are errors too.
 struct DnsForwarded {
   WorkToken token;
   std::string error;
+  bool is_refusal = false;  // the server declined to answer, as opposed to SERVFAIL or no response
 };
 
+/// The name servers that a task would ask without the client's, and the options of resolv.conf(5) that concern them.
+struct DnsUpstream {
+  std::vector<std::string> servers{};  // "10.0.0.53:53" or "[fe80::1]:53%eth0"
+  Duration timeout = std::chrono::seconds(5);
+  bool rotate = false;
+  friend bool operator==(const DnsUpstream&, const DnsUpstream&) = default;
+};
+struct DnsSender {
+  std::string alloc_id;
+  std::uint32_t upstream = 0;  // a position in SetDnsFallback::upstreams
+};
+/// Effect: say how to forward once the agent's process has ended. The shell then keeps the listeners open until the
+/// next ListenDns takes them over, or until the directories of the senders' allocations are gone.
+struct SetDnsFallback {
+  std::string domain;
+  std::string alloc_dir;
+  std::vector<std::string> allow_from{};
+  std::vector<DnsUpstream> upstreams{};        // the first is for local senders that are not tasks
+  std::map<std::string, DnsSender> senders{};  // by mark (dns_relay.hpp)
+};
+
+BOOST_DESCRIBE_STRUCT(DnsUpstream, (), (servers, timeout, rotate))
+BOOST_DESCRIBE_STRUCT(DnsSender, (), (alloc_id, upstream))
+BOOST_DESCRIBE_STRUCT(SetDnsFallback, (), (domain, alloc_dir, allow_from, upstreams, senders))
 BOOST_DESCRIBE_STRUCT(ListenDns, (), (token, alloc_id, network_namespace, address))
 BOOST_DESCRIBE_STRUCT(DnsListening, (), (token, error))
 BOOST_DESCRIBE_STRUCT(CloseDns, (), (alloc_id))
-BOOST_DESCRIBE_STRUCT(DnsQueried, (), (query, alloc_id, from, is_local, cgroup, labels, type))
+BOOST_DESCRIBE_STRUCT(DnsQueried, (), (query, alloc_id, from, is_local, cgroup, labels, type, message_id))
 BOOST_DESCRIBE_STRUCT(DnsRecord, (), (name, type, address, target))
 BOOST_DESCRIBE_STRUCT(AnswerDns, (), (query, code, answers, authority, additional, ttl_seconds, recursion_available))
-BOOST_DESCRIBE_STRUCT(ForwardDns, (), (token, query, to, timeout))
-BOOST_DESCRIBE_STRUCT(DnsForwarded, (), (token, error))
+BOOST_DESCRIBE_STRUCT(ForwardDns, (), (token, query, to, timeout, zone))
+BOOST_DESCRIBE_STRUCT(DnsForwarded, (), (token, error, is_refusal))
 
 }  // namespace core::world

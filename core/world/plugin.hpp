@@ -26,6 +26,7 @@ struct StartPlugin {
   std::string name;  // of the file, which is the label of its `plugin` block
   std::string path;
   std::vector<std::string> args{};
+  std::vector<std::string> name_servers{};  // if any, they replace the host's for the program and its children
 };
 /// Event: the plugin takes calls.
 struct PluginStarted {
@@ -119,7 +120,7 @@ struct PluginTaskReleased {
   TaskKey key;
 };
 
-BOOST_DESCRIBE_STRUCT(StartPlugin, (), (plugin, name, path, args))
+BOOST_DESCRIBE_STRUCT(StartPlugin, (), (plugin, name, path, args, name_servers))
 BOOST_DESCRIBE_STRUCT(PluginStarted, (), (plugin, pid))
 BOOST_DESCRIBE_STRUCT(PluginEnded, (), (plugin, error))
 BOOST_DESCRIBE_STRUCT(StopPlugin, (), (plugin, kill))

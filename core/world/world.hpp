@@ -46,7 +46,7 @@ struct EffectKinds
           SendToEngine, OpenTlsStream, OpenTaskSocket, CloseTaskSocket, SendMetrics, InspectProcess, ContinueInspection,
           EndInspection, ReloadConfig, InstallArtifact, ChangeAllocFiles, FindTasks, KillFoundTasks, OpenRelaySocket,
           CloseRelaySocket, AdjustTask, ListenDns, CloseDns, AnswerDns, ForwardDns, StartPlugin, StopPlugin, CallPlugin,
-          SendToPlugin, EndPluginCall, PreparePluginTask, ReleasePluginTask> {};
+          SendToPlugin, EndPluginCall, PreparePluginTask, ReleasePluginTask, SetDnsFallback> {};
 using Effect = base::Variant<EffectKinds, base::Copies::yes>;
 
 using Effects = std::vector<Effect>;

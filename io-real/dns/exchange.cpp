@@ -25,17 +25,22 @@ void Exchange::start(const core::world::ForwardDns& forward, bool is_tcp, std::s
   append_number(buffer_, query_.id);
   buffer_ += bytes.substr(2);
   timeout_.expires_after(forward.timeout);
-  timeout_.async_wait(
-      [self = shared_from_this()](boost::system::error_code) { self->finish(std::unexpected("i/o timeout")); });
+  timeout_.async_wait([self = shared_from_this()](boost::system::error_code) {
+    self->failure_ = Failure::silence;
+    self->finish(std::unexpected("i/o timeout"));
+  });
+  boost::asio::ip::address ip = net::udp_endpoint(forward.to).address();
+  boost::system::error_code bad_zone;
+  if (!forward.zone.empty()) ip = boost::asio::ip::make_address(forward.to.ip_text() + '%' + forward.zone, bad_zone);
+  if (bad_zone) return fail(bad_zone);
   if (is_tcp)
-    return tcp_.async_connect(net::tcp_endpoint(forward.to),
-                              [self = shared_from_this()](boost::system::error_code error) {
-                                if (!error) self->tcp_.non_blocking(true, error);
-                                if (error) return self->fail(error);
-                                self->write_stream();
-                              });
+    return tcp_.async_connect({ip, forward.to.port}, [self = shared_from_this()](boost::system::error_code error) {
+      if (!error) self->tcp_.non_blocking(true, error);
+      if (error) return self->fail(error);
+      self->write_stream();
+    });
   boost::system::error_code error;
-  udp_.connect(net::udp_endpoint(forward.to), error);
+  udp_.connect({ip, forward.to.port}, error);
   if (!error) udp_.non_blocking(true, error);
   if (!error) udp_.send(boost::asio::buffer(buffer_), 0, error);
   if (error) return fail(error);
@@ -78,8 +83,14 @@ void Exchange::read_stream() {
 bool Exchange::take(std::string_view bytes) {
   const auto response = parser_.parse(bytes);
   if (!response || !response->responds_to(query_)) return false;
-  if (response->rcode() == Rcode::server_failure || response->rcode() == Rcode::refused) {
-    finish(std::unexpected(response->rcode() == Rcode::refused ? "REFUSED" : "SERVFAIL"));
+  // glibc also passes over a server that neither knows the zone nor recurses, and sends no answer or additional record.
+  constexpr unsigned aa_tc_ra_and_rcode = 0x068f;
+  const bool is_lame =
+      (response->flags & aa_tc_ra_and_rcode) == 0 && number_at(bytes, 6) == 0 && number_at(bytes, 10) == 0;
+  const bool is_refusal = is_lame || response->rcode() == Rcode::refused || response->rcode() == Rcode::not_implemented;
+  if (is_refusal || response->rcode() == Rcode::server_failure) {
+    failure_ = is_refusal ? Failure::refusal : Failure::server_failure;
+    finish(std::unexpected(is_refusal ? "REFUSED" : "SERVFAIL"));
     return true;
   }
   std::string relayed;

@@ -25,6 +25,9 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   Exchange(boost::asio::io_context& context, Parser parser, Message query, Done done);
   void start(const core::world::ForwardDns& forward, bool is_tcp, std::string_view bytes);
   void cancel();
+  enum class Failure : std::uint8_t { unreachable, silence, refusal, server_failure };
+  /// Valid once `done` has received an error.
+  Failure failure() const { return failure_; }
 
  private:
   void receive_datagram();
@@ -42,6 +45,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
   boost::asio::ip::tcp::socket tcp_;
   boost::asio::steady_timer timeout_;
   std::string buffer_;
+  Failure failure_ = Failure::unreachable;
 };
 
 }  // namespace io_real::dns

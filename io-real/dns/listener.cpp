@@ -56,6 +56,7 @@ Listener::Listener(boost::asio::io_context& context, core::world::ListenDns want
       received_(std::move(received)),
       udp_(context),
       tcp_(context),
+      handover_(context),
       accept_pause_(context) {}
 
 std::string Listener::bind() {
@@ -72,26 +73,49 @@ std::string Listener::bind() {
   if (!error) tcp_.listen(boost::asio::socket_base::max_listen_connections, error);
   if (error) return net::listen_error("tcp", wanted_.address, "bind", error.value());
   udp_.set_option(boost::asio::socket_base::receive_buffer_size(receive_buffer_bytes), error);
+  return "";
+}
+
+std::string Listener::open(std::vector<host::Fd> inherited) {
+  const auto datagrams = net::udp_endpoint(wanted_.address);
+  boost::system::error_code error;
+  if (inherited.size() == sockets_of_listener) {
+    udp_.assign(datagrams.protocol(), inherited[0].release(), error);
+    if (!error) udp_.non_blocking(true, error);
+    if (!error) tcp_.assign(net::tcp_endpoint(wanted_.address).protocol(), inherited[1].release(), error);
+    if (!error) handover_.assign(inherited[2].release(), error);
+  } else {
+    std::string failure =
+        wanted_.alloc_id.empty() ? bind() : in_namespace(wanted_.network_namespace, [this] { return bind(); });
+    if (!failure.empty()) return failure;
+    handover_.assign(open_handover(wanted_).release(), error);
+  }
+  if (error) return net::listen_error("udp", wanted_.address, "open", error.value());
   // For a secondary address, the kernel sends from the interface's primary one.
   boost::asio::ip::udp::socket probe(udp_.get_executor());
   probe.connect(datagrams, error);
   if (!error) local_source_ = net::address_of(probe.local_endpoint(error).address(), 0).ip;
-  return "";
-}
-
-std::string Listener::open() {
-  std::string error =
-      wanted_.alloc_id.empty() ? bind() : in_namespace(wanted_.network_namespace, [this] { return bind(); });
-  if (!error.empty()) return error;
   receive();
   accept();
   return "";
 }
 
+void Listener::offer() {
+  handover_.async_wait(boost::asio::posix::descriptor_base::wait_read,
+                       [this, self = shared_from_this()](boost::system::error_code error) {
+                         if (error || is_handed_over()) return;
+                         if (!hand_over(sockets())) return offer();
+                         handover_.close(error);
+                         tcp_.close(error);
+                       });
+}
+
 void Listener::close() {
+  // Another process has the sockets too, so closing alone would leave them registered with epoll.
   boost::system::error_code ignored;
-  udp_.close(ignored);
-  tcp_.close(ignored);
+  host::Fd(udp_.release(ignored)).reset();
+  host::Fd(tcp_.release(ignored)).reset();
+  handover_.close(ignored);
   accept_pause_.cancel();
   for (const Peer& peer : std::exchange(peers_, {}))
     if (const auto connection = peer.connection.lock()) connection->close();
@@ -109,7 +133,7 @@ void Listener::send_datagram(const core::Address& to, std::string_view message) 
 void Listener::receive() {
   udp_.async_wait(boost::asio::socket_base::wait_read,
                   [this, self = shared_from_this()](boost::system::error_code error) {
-                    if (!udp_.is_open()) return;
+                    if (!udp_.is_open() || is_handed_over()) return;
                     std::array<char, max_query_bytes> buffer;
                     for (int count = 0; count < datagrams_per_turn; ++count) {
                       boost::asio::ip::udp::endpoint from;

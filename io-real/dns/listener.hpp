@@ -10,9 +10,11 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/udp.hpp>
+#include <boost/asio/posix/stream_descriptor.hpp>
 
 #include "core/world/dns.hpp"
 #include "io-real/dns/connection.hpp"
+#include "io-real/dns/handover.hpp"
 
 namespace io_real::dns {
 
@@ -32,8 +34,15 @@ class Listener : public std::enable_shared_from_this<Listener> {
   using Received = std::function<void(Sender, std::string_view message)>;
 
   Listener(boost::asio::io_context& context, core::world::ListenDns wanted, Received received);
-  /// Starts to listen. Returns the error, or "".
-  std::string open();
+  /// Starts to listen. `inherited` are its sockets from another process (handover.hpp), or none. Returns the error, or
+  /// "".
+  std::string open(std::vector<host::Fd> inherited);
+  std::vector<int> sockets() { return {udp_.native_handle(), tcp_.native_handle(), handover_.native_handle()}; }
+  /// Gives the sockets to the first agent that asks. After that, the listener only sends responses.
+  void offer();
+  bool is_handed_over() const { return !handover_.is_open(); }
+  /// False if the network namespace has been removed or replaced.
+  bool has_network() const { return name_ == handover_name(wanted_); }
   /// Closes the sockets and all connections. `received` is not called again.
   void close();
   void send_datagram(const core::Address& to, std::string_view message);
@@ -56,6 +65,8 @@ class Listener : public std::enable_shared_from_this<Listener> {
   Received received_;
   boost::asio::ip::udp::socket udp_;
   boost::asio::ip::tcp::acceptor tcp_;
+  boost::asio::posix::stream_descriptor handover_;
+  std::string name_ = handover_name(wanted_);
   boost::asio::steady_timer accept_pause_;
   std::string local_source_;  // the IP address from which this host sends to the listener
   std::vector<Peer> peers_;   // oldest first

@@ -11,6 +11,7 @@ namespace world = core::world;
 
 constexpr std::size_t plain_datagram_bytes = 512;
 constexpr std::size_t edns_datagram_bytes = 1232;
+constexpr std::size_t max_datagram_bytes = 65507;
 constexpr std::size_t opt_record_bytes = 11;
 constexpr std::size_t opt_type = 41;
 constexpr std::size_t class_internet = 1;
@@ -99,6 +100,7 @@ class ResponseWriter {
       append_number(out_, record.address.port);
       return add_name(record.target);
     }
+    if (record.type == world::dns_type::ns) return add_name(record.target);
     if (record.type != world::dns_type::soa) {
       out_ += record.address.ip;
       return true;
@@ -142,7 +144,7 @@ Rcode rcode_of(world::DnsCode code) {
 }  // namespace
 
 std::size_t datagram_limit(const Message& query) {
-  return std::clamp<std::size_t>(query.edns_bytes.value_or(0), plain_datagram_bytes, edns_datagram_bytes);
+  return std::clamp<std::size_t>(query.edns_bytes.value_or(0), plain_datagram_bytes, max_datagram_bytes);
 }
 
 std::string encode_response(const Message& query, const world::AnswerDns& answer, std::size_t limit) {

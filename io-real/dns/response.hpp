@@ -9,7 +9,7 @@
 
 namespace io_real::dns {
 
-/// The largest UDP response to `query`: 512 bytes, or up to 1232 with EDNS, which no IPv6 path fragments.
+/// The largest UDP response to `query`: 512 bytes, or what it asks for with EDNS.
 std::size_t datagram_limit(const Message& query);
 /// Returns a response of at most `limit` bytes. It repeats the question in the case in which it was sent.
 std::string encode_response(const Message& query, const core::world::AnswerDns& answer, std::size_t limit);

@@ -17,7 +17,8 @@ class Server {
   void carry_out(const core::world::CloseDns& close);
   void carry_out(const core::world::AnswerDns& answer);
   void carry_out(const core::world::ForwardDns& forward);
-  /// Closes all sockets and drops the open queries.
+  void carry_out(const core::world::SetDnsFallback& fallback);
+  /// Fails the open queries, and leaves the sockets to the standby (standby.hpp).
   void stop();
 
  private:

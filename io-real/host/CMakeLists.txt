@@ -71,10 +71,10 @@ pkg_check_modules(nghttp2 REQUIRED libnghttp2)
 add_library(io_real_plugins STATIC)
 target_sources(io_real_plugins
   PRIVATE plugins/grpc_connection.cpp plugins/grpc_format.cpp plugins/nghttp2.cpp plugins/plugin_output.cpp
-          plugins/plugin_process.cpp plugins/plugin_socket.cpp plugins/plugins.cpp plugins/running_plugin.cpp
+          plugins/plugin_process.cpp plugins/plugin_resolver.cpp plugins/plugin_socket.cpp plugins/plugins.cpp plugins/running_plugin.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR}
          FILES plugins/allowance.hpp plugins/grpc_connection.hpp plugins/grpc_format.hpp plugins/nghttp2.hpp
-               plugins/plugin_output.hpp plugins/plugin_process.hpp plugins/plugin_socket.hpp plugins/plugins.hpp
+               plugins/plugin_output.hpp plugins/plugin_process.hpp plugins/plugin_resolver.hpp plugins/plugin_socket.hpp plugins/plugins.hpp
                plugins/running_plugin.hpp)
 target_include_directories(io_real_plugins PUBLIC ${nghttp2_INCLUDE_DIRS})
 target_link_libraries(io_real_plugins PUBLIC core_world

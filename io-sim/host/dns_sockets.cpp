@@ -25,6 +25,7 @@ void DnsSockets::ask(const core::Address& to, core::world::DnsQueried query) {
   const auto listener = listeners_.find(query.alloc_id);
   if (listener == listeners_.end() || listener->second != to) return;
   query.query = ++last_query_;
+  query.message_id = static_cast<std::uint16_t>(last_query_.value);
   link_.tell(std::move(query));
 }
 

@@ -12,6 +12,7 @@ import threading
 ADDRESS = "10.77.0.1"
 STUB = "127.0.0.53"
 OUTSIDE = "192.0.2.7"  # the address of every name below .test
+ENGINES = "10.77.0.54"  # a second name server, which alone knows the names below .engine
 asked: list[bytes] = []
 
 
@@ -20,11 +21,11 @@ def query(name: str, kind: int = 1, number: int = 7) -> bytes:
     return struct.pack(">6H", number, 0x100, 1, 0, 0, 0) + labels + struct.pack(">BHH", 0, kind, 1)
 
 
-def _response(message: bytes, is_tcp: bool) -> bytes:
+def _response(message: bytes, is_tcp: bool, zone: bytes = b"\4test\0") -> bytes:
     question = message[12:message.index(0, 12) + 5]
     asked.append(question)
     flags, records = 0x8180, b""
-    if b"\4test\0" not in question:
+    if zone not in question:
         flags |= 3
     elif question.startswith(b"\6broken"):
         flags |= 2
@@ -40,7 +41,8 @@ class _Udp(socketserver.BaseRequestHandler):
         message, server = self.request
         # A response to another question comes first, and must be ignored.
         server.sendto(_response(message[:2] + query("other.invalid")[2:], False), self.client_address)
-        server.sendto(_response(message, False), self.client_address)
+        zone = b"\6engine\0" if server.getsockname()[0] == ENGINES else b"\4test\0"
+        server.sendto(_response(message, False, zone), self.client_address)
 
 
 class _Tcp(socketserver.StreamRequestHandler):
@@ -70,5 +72,6 @@ def prepare() -> None:
     write_stub_file()
     os.symlink("/run/stub-resolv.conf", "/etc/resolv.new")
     os.rename("/etc/resolv.new", "/etc/resolv.conf")
-    for server in (socketserver.UDPServer((STUB, 53), _Udp), socketserver.TCPServer((STUB, 53), _Tcp)):
+    subprocess.run(["ip", "address", "add", ENGINES, "dev", "lo"], check=True)
+    for server in (*(socketserver.UDPServer((ip, 53), _Udp) for ip in (STUB, ENGINES)), socketserver.TCPServer((STUB, 53), _Tcp)):
         threading.Thread(target=server.serve_forever, daemon=True).start()

@@ -39,6 +39,10 @@ def short(words: str) -> list[str]:
     return sorted(dig("+short " + words).splitlines())
 
 
+def standbys() -> list[support.Process]:
+    return [support.Process(pid) for pid in os.listdir("/proc") if pid.isdigit() and b"__dns" in support.command_line_of(pid)]
+
+
 class DnsTest(support.TestCase):
     @classmethod
     def setUpClass(cls) -> None:
@@ -48,6 +52,7 @@ class DnsTest(support.TestCase):
         dns_host.prepare()
 
     def begin(self, dns: str = "", more: str = "") -> None:
+        wait_until(lambda: not standbys(), "the standby of a deleted client has ended")
         os.chmod(self.folder, 0o755)
         self.server = self.agent("server", "server {\n enabled = true\n bootstrap_expect = 1\n}\n" + more)
         self.client = self.agent("client", f"""
@@ -87,12 +92,13 @@ client {{
             self.assertEqual(short(name), ["10.1.0.1"], name)
         self.assertEqual(short("_web._blue.service.nomad SRV"), [f"1 1 {port} 0a010001.addr.nomad."])
         self.assertRegex(dig("_web._tcp.service.nomad SRV"), r"(?s)ANSWER: 2,.*addr.nomad.\s+3\s+IN\s+AAAA\s+fd00::1")
+        self.assertEqual(short("nomad NS"), ["nomad."])
         self.assertRegex(dig("wEb.SerVice.NOMAD"), r"(?s)flags: qr aa.*wEb.SerVice.NOMAD.\s+3\s+IN\s+A\s+10.1.0.1")
         wait_until(lambda: "db.example.test." in dig("mixedcase.service.nomad SRV"), "a name in another case is found")
         for status, names in (("NXDOMAIN", ["no.service.nomad", "red.web.service.nomad", "web.service.other.nomad",
                                             "web.service.*.nomad", "0a01.addr.nomad"]),
                               ("NOERROR", ["blue.web.service.nomad AAAA", "web.service.nomad MX", "service.nomad",
-                                           "_tcp.service.nomad", "default.nomad"])):
+                                           "_tcp.service.nomad", "default.nomad", "2.web.service.nomad"])):
             for name in names:
                 self.assertRegex(dig(name), rf"(?s)status: {status}.*ANSWER: 0,.*\nnomad.\s+3\s+IN\s+SOA.* 3\n")
         for words, status in (("+edns=1 +noednsneg nomad", "BADVERS"), ("+opcode=5 nomad", "NOTIMP"),
@@ -112,7 +118,8 @@ client {{
         self.run_job(self.server, "many", group=f"network {{\n{groups}}}\n{services}")
         wait_until(lambda: len(short("+ignore many.service.nomad")) == 40, "all addresses fit with EDNS")
         self.assertRegex(dig("+noedns +ignore many.service.nomad"), r"flags: qr aa tc.*ANSWER: 29,")
-        self.assertIn(" tc ", dig("+bufsize=4096 +ignore many.service.nomad SRV"))
+        self.assertIn(" tc ", dig("+bufsize=1232 +ignore many.service.nomad SRV"))
+        self.assertIn("ANSWER: 40, AUTHORITY: 0, ADDITIONAL: 41", dig("+bufsize=8192 +ignore many.service.nomad SRV"))
         self.assertEqual(len(short("many.service.nomad SRV")), 40)
         good = dns_host.query("web.service.nomad")
         with socket.socket(type=socket.SOCK_DGRAM) as udp:
@@ -177,19 +184,38 @@ client {{
 
         stored = pathlib.Path(self.client.data, "client", "dns-services")
         wait_until(lambda: "10.1.0.1" in stored.read_text(), "a service that nobody asked for is stored")
+        first, = standbys()
+        first.kill()
+        second, = wait_until(lambda: [one for one in standbys() if one != first], "the standby is replaced")
+        self.client.answers()
         self.server.crash()
         self.client.crash()
         dns_host.write_stub_file()
-        resolves("host", "example.test", OUTSIDE)
+        for mode in folders:
+            resolves(mode, "example.test", OUTSIDE)
+        self.assertIn("SERVFAIL", dig("web.service.nomad"))
+        self.assertIn("REFUSED", dig("example.test"))
         self.client.start().answers()
         for mode in folders:
             resolves(mode, "web.service.nomad", "10.1.0.1")
         self.assertIn("SERVFAIL", dig("unknown.service.nomad"))
+        wait_until(lambda: not second.lives(), "the standby has handed its sockets over")
+
+    def test_containers_keep_the_name_servers_of_their_engine(self) -> None:
+        engine = self.enterContext(docker_engine.Engine(json.dumps({"dns": [dns_host.ENGINES], "dns-search": ["engine"]})))
+        self.addCleanup(lambda: self.client.crash())
+        self.begin(more=f'plugin "docker" {{\n config {{\n endpoint = "{engine.endpoint}"\n'
+                        f'infra_image = "{engine.image}"\n}}\n}}\n')
+        config = f'image = "{engine.image}"\n command = "/bin/sh"\n args = ["-c", "nslookup -type=a db; true"]'
+        for mode in ("host", "bridge"):
+            self.run_job(self.server, mode, job(mode, f'network {{ mode = "{mode}" }}{task("docker", config)}', "batch"))
+            self.assertIn(OUTSIDE, self.server.logs(self.server.in_state(mode, "complete")[0], "-task", "docker"))
+        self.assertIn("NXDOMAIN", self.inside(self.web, "dig db.engine"))
 
     def test_raw_exec_shares_all_mounts_with_the_host_except_resolv_conf(self) -> None:
         self.begin()
         self.assertEqual(self.inside(self.web, "mkdir /etc/own && mount -t tmpfs own /etc/own && cat /etc/resolv.conf"),
-                         f"nameserver {ADDRESS}\nnameserver {dns_host.STUB}\noptions edns0\n")
+                         f"nameserver {ADDRESS}\noptions edns0 rotate\n")
         subprocess.run(["umount", "/etc/own"], check=True)
         self.assertNotIn(ADDRESS, pathlib.Path("/etc/resolv.conf").read_text())
 

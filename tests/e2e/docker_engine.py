@@ -90,7 +90,7 @@ class Engine:
     through: tuple[str, ...] = ()  # a command that runs dockerd
     flags: tuple[str, ...] = ()  # further flags of dockerd
 
-    def __init__(self) -> None:
+    def __init__(self, settings: str = "{}") -> None:
         self.folder = tempfile.mkdtemp(prefix="nomad-docker-")
         os.chmod(self.folder, 0o755)
         self.socket = os.path.join(self.folder, "docker.sock")
@@ -101,7 +101,7 @@ class Engine:
         self._dockerd: subprocess.Popen[bytes] | None = None
         self._registry: subprocess.Popen[bytes] | None = None
         with open(f"{self.folder}/daemon.json", "w", encoding="utf-8") as config:
-            config.write("{}")  # keeps dockerd from reading the host's configuration
+            config.write(settings)  # keeps dockerd from reading the host's configuration
         try:
             self.start_registry()
             self.start()

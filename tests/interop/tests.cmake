@@ -9,11 +9,11 @@ set_tests_properties(interop.serf PROPERTIES TIMEOUT 600 COST 200 LABELS process
 # Our commands beside those of HashiCorp's Nomad, where OTHER_NOMAD_BIN names one.
 if(TARGET nomad)
   foreach(part acl adopt artifacts commands devices fields flags go_api histories jobs keys migrate_check moving moving_connect rehearsals rights secrets
-      example_device stories templates)
+      example_device nvidia stories templates)
     add_test(NAME interop.${part} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_LIST_DIR}/${part}_test.py -v)
   endforeach()
   set_tests_properties(interop.acl interop.artifacts interop.commands interop.devices interop.fields interop.flags interop.histories interop.jobs interop.rights
-    interop.example_device interop.keys
+    interop.example_device interop.nvidia interop.keys
     interop.go_api interop.migrate_check interop.moving interop.moving_connect interop.rehearsals interop.secrets interop.templates
     PROPERTIES TIMEOUT 600 COST 100 SKIP_RETURN_CODE 77 LABELS processes
     ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;PYTHONDONTWRITEBYTECODE=1")

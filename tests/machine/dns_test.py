@@ -32,7 +32,9 @@ class DnsTest(machine.TestCase):
         self.all_resolve()
         # This process is not in a task's cgroup, so it gets no forwarding.
         self.assertIn("REFUSED", self.machine.attempt("busybox nslookup -type=a other.test 10.0.2.15")[1])
-        self.machine.run("systemctl restart nomad")
+        self.machine.run("systemctl stop nomad")
+        wait_until(lambda: all("SERVFAIL" in self.machine.notes(job.name) for job in JOBS), "the standby answers")
+        self.machine.run("systemctl start nomad")
         self.machine.await_node()
         self.all_resolve()
         self.machine.reboot()

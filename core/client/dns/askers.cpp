@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "core/client/dns/task_resolver.hpp"
 #include "core/client/dns/zone.hpp"
 #include "core/client/network/names.hpp"
+#include "core/world/dns_relay.hpp"
 
 namespace core::client {
 
@@ -27,52 +29,51 @@ void DnsAskers::index(const std::string& alloc_id) {
   const auto was_marked = [&](const std::string& mark) { return old && std::ranges::count(old.mapped(), mark) > 0; };
   if (old)
     for (const std::string& mark : old.mapped())
-      if (const auto owner = owners_.find(mark); owner != owners_.end() && owner->second == alloc_id)
+      if (const auto owner = owners_.find(mark); owner != owners_.end() && owner->second.alloc_id == alloc_id)
         owners_.erase(owner);
   const AllocRunner* const runner = allocations_.find(alloc_id);
-  if (runner == nullptr || runner->ended()) return;
+  if (runner == nullptr || runner->ended()) {
+    owners_version_ += old ? 1 : 0;
+    return;
+  }
   std::vector<std::string>& marks = marks_[alloc_id];
-  if (const auto& status = runner->alloc().network_status; status && !runner->network_namespace().empty())
-    marks = {dns_address(status->address, 0).ip, dns_address(status->address_ipv6, 0).ip};
+  const model::TaskGroup& group = runner->tasks().place_of_group().group;
+  DnsOwner owner{alloc_id};
+  if (!group.networks.empty()) owner.options = group.networks.front().dns.value_or(model::DnsConfig{}).options;
+  const auto add = [&](const std::string& mark) {
+    marks.push_back(mark);
+    // An engine may reuse an address before the client has seen its previous container exit. The newer owner keeps it.
+    if (!was_marked(mark) || !owners_.contains(mark)) owners_[mark] = owner;
+  };
+  const auto add_addresses = [&](const auto& network) {
+    for (const Address& one : {dns_address(network.address, 0), dns_address(network.address_ipv6, 0)})
+      if (one.is_set()) add(one.ip_text());
+  };
+  std::string group_engine;
   for (const auto& [name, task] : runner->tasks().all()) {
     const TaskPlace place = task.place();
+    owner.engine = resolver_engine(place);
+    if (group_engine.empty()) group_engine = owner.engine;
     if (place.files != drivers::Files::image) {
-      marks.push_back('/' + alloc_id + '.' + name);
+      add('/' + alloc_id + '.' + name);
     } else if (place.handle != nullptr && (!place.handle->container.empty() || task.abilities().is_external)) {
       if (task.abilities().is_external)
-        marks.push_back('/' + alloc_id + '.' + name);
+        add('/' + alloc_id + '.' + name);
       else
-        for (const char* const prefix : {"/", "/docker-", "/libpod-"})
-          marks.push_back(prefix + place.handle->container);
-      marks.push_back(dns_address(place.handle->address, 0).ip);
-      marks.push_back(dns_address(place.handle->address_ipv6, 0).ip);
+        for (const char* const prefix : {"/", "/docker-", "/libpod-"}) add(prefix + place.handle->container);
+      add_addresses(*place.handle);
     } else if (!task.is_idle()) {
       starting_.insert(alloc_id);
     }
   }
-  std::erase(marks, "");
-  // An engine may reuse an address before the client has seen its previous container exit. The newer owner keeps it.
-  for (const std::string& mark : marks)
-    if (!was_marked(mark) || !owners_.contains(mark)) owners_[mark] = alloc_id;
-}
-
-const AllocRunner* DnsAskers::owner_of(std::string_view mark) const {
-  const auto found = owners_.find(mark);
-  return found == owners_.end() ? nullptr : allocations_.find(found->second);
-}
-
-const AllocRunner* DnsAskers::sender_of(const world::DnsQueried& query) const {
-  if (!query.alloc_id.empty()) return allocations_.find(query.alloc_id);
-  if (!query.is_local) return owner_of(query.from.ip);
-  // The outermost match counts, because a task can choose the names of the cgroups inside its own.
-  constexpr std::string_view unit_suffix = ".scope";
-  for (std::string_view path = query.cgroup; !path.empty();) {
-    std::string_view name = path.substr(0, path.find('/', 1));
-    path.remove_prefix(name.size());
-    if (name.ends_with(unit_suffix)) name.remove_suffix(unit_suffix.size());
-    if (const AllocRunner* const runner = owner_of(name)) return runner;
+  if (const model::NetworkResource* const network = own_network(group)) {
+    owner.engine = group_engine;
+    owner.may_forward = network->mode != "none";  // it would be a channel to the outside
+    add(alloc_id);
+    if (const auto& status = runner->alloc().network_status; status && !runner->network_namespace().empty())
+      add_addresses(*status);
   }
-  return nullptr;
+  if (!old || old.mapped() != marks) ++owners_version_;
 }
 
 bool DnsAskers::may_be_new_task(const world::DnsQueried& query) const {
@@ -82,12 +83,9 @@ bool DnsAskers::may_be_new_task(const world::DnsQueried& query) const {
 }
 
 DnsAskers::Asker DnsAskers::identify(const world::DnsQueried& query) const {
-  if (const AllocRunner* const runner = sender_of(query)) {
-    // Forwarding would give a group without a network a channel to the outside.
-    const model::NetworkResource* const network =
-        query.alloc_id.empty() ? nullptr : own_network(runner->tasks().place_of_group().group);
-    return {&runner->alloc(), true, network == nullptr || network->mode != "none"};
-  }
+  const DnsOwner* const owner = world::find_dns_sender(owners_, query);
+  if (const AllocRunner* const runner = owner != nullptr ? allocations_.find(owner->alloc_id) : nullptr)
+    return {&runner->alloc(), true, owner->may_forward, owner};
   const bool is_allowed = query.alloc_id.empty() && std::ranges::any_of(allowed_, [&](const base::Subnet& one) {
                             return one.contains(query.from);
                           });

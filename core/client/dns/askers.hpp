@@ -14,6 +14,14 @@
 
 namespace core::client {
 
+/// The allocation that a mark identifies (world/dns_relay.hpp), and where its resolver settings come from.
+struct DnsOwner {
+  std::string alloc_id{};
+  std::string engine{};                // see resolver_engine()
+  std::vector<std::string> options{};  // of the group's `dns` block
+  bool may_forward = true;
+};
+
 class DnsAskers {
  public:
   DnsAskers(const Config& config, const Allocations& allocations);
@@ -22,6 +30,7 @@ class DnsAskers {
     const model::Allocation* alloc = nullptr;  // null if the sender is not known to be a task
     bool may_resolve = false;                  // names in the cluster's domain
     bool may_forward = false;                  // other names
+    const DnsOwner* owner = nullptr;
   };
   Asker identify(const world::DnsQueried& query) const;
   /// Whether the sender may be a task that identify() cannot recognise yet. A container can send a query before its
@@ -30,6 +39,9 @@ class DnsAskers {
   bool has_started() const { return has_started_; }
   /// Increases whenever a result may have changed.
   std::uint64_t version() const { return version_; }
+  /// By mark. `owners_version` increases whenever they change.
+  const std::map<std::string, DnsOwner>& owners() const { return owners_; }
+  std::uint64_t owners_version() const { return owners_version_; }
 
   using Hooks = parts::Hooks<ClientStarted, AllocChanged, AllocRemoved>;
   void on(Turn& turn, const ClientStarted&);
@@ -38,15 +50,13 @@ class DnsAskers {
 
  private:
   void index(const std::string& alloc_id);
-  const AllocRunner* owner_of(std::string_view mark) const;
-  const AllocRunner* sender_of(const world::DnsQueried& query) const;
 
   const DnsSettings& settings_;
   const Allocations& allocations_;
   std::vector<base::Subnet> allowed_;
-  // A mark identifies an allocation: the bytes of an IP address, or a slash and the name of a cgroup.
-  std::map<std::string, std::string, std::less<>> owners_;  // allocation IDs by mark
-  std::map<std::string, std::vector<std::string>> marks_;   // by allocation ID
+  std::map<std::string, DnsOwner> owners_;
+  std::uint64_t owners_version_ = 0;
+  std::map<std::string, std::vector<std::string>> marks_;  // by allocation ID
   std::set<std::string> starting_;
   bool has_started_ = false;
   std::uint64_t version_ = 0;

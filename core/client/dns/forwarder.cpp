@@ -1,85 +1,100 @@
 #include "core/client/dns/forwarder.hpp"
 
+#include <algorithm>
 #include <utility>
 
-#include "core/client/dns/task_resolver.hpp"
-#include "core/client/dns/zone.hpp"
-#include "core/client/network/names.hpp"
+#include "core/client/dns/resolver_settings.hpp"
+#include "core/describe/compare.hpp"
 
 namespace core::client {
 namespace {
 
-constexpr std::size_t max_dns_forwards = 1024;  // each needs a socket
-constexpr std::size_t max_dns_forwards_of_alloc = 256;
-constexpr Duration dns_forward_timeout = 2s;  // two attempts fit in the C library's 5 s
-constexpr Duration resolv_conf_lifetime = 30s;
-constexpr Duration resolv_conf_retry = 1s;
+constexpr Duration resolver_lifetime = 10s;
+constexpr Duration resolver_retry = 1s;
 constexpr Duration dns_forward_warning_interval = 1min;
 
 }  // namespace
 
-void DnsForwarder::forward(Turn& turn, world::DnsQueryId query, const std::string& alloc_id) {
-  if (find_at_ <= turn.now.instant) find_recursors(turn);
-  Forward pending{query, alloc_id, preferred_};
-  ++total_in_flight_;
-  if (++in_flight_[alloc_id] > max_dns_forwards_of_alloc || total_in_flight_ > max_dns_forwards)
-    finish(turn, pending, "too many concurrent queries");
-  else if (recursors_.empty() && is_finding_)
-    waiting_.push_back(std::move(pending));
+void DnsForwarder::forward(Turn& turn, const world::DnsQueried& query, const DnsOwner& owner) {
+  auto to = upstream(turn, owner);
+  if (!to && waiting_.size() < world::DnsRelay::max_queries)
+    waiting_.emplace_back(query, owner);
   else
-    attempt(turn, std::move(pending));
+    carry_out(turn,
+              relay_.start(turn.now.instant, query, owner.alloc_id, std::move(to).value_or(world::DnsUpstream{})));
+}
+
+void DnsForwarder::follow(Turn& turn, const std::map<std::string, DnsOwner>& owners) {
+  owners_ = owners;
+  set_fallback(turn);
+}
+
+// Returns null until the first read has ended.
+const model::DnsConfig* DnsForwarder::resolver(Turn& turn, const std::string& engine) {
+  Resolver& known = resolvers_[engine];
+  if (known.read_at <= turn.now.instant) {
+    known.read_at = Instant::never();
+    send<world::ProgramRan>(turn, calls_, read_resolver_settings(engine), "the resolver settings",
+                            [this, engine, &known](Turn& next, const world::ProgramRan& ran) {
+                              model::DnsConfig found = parse_resolver_settings(engine, ran.output);
+                              const bool is_doubtful = !ran.error.empty() || (engine.empty() && found.servers.empty());
+                              known.read_at = next.now.instant + (is_doubtful ? resolver_retry : resolver_lifetime);
+                              if (known.settings && (!ran.error.empty() || describe::equal(found, *known.settings)))
+                                return;
+                              known.settings = std::move(found);
+                              set_fallback(next);
+                              for (const auto& [query, owner] : std::exchange(waiting_, {}))
+                                forward(next, query, owner);
+                            });
+  }
+  return known.settings ? &*known.settings : nullptr;
 }
 
 // The agent is in the host's network, so it can use a stub on the loopback address, such as systemd-resolved.
-void DnsForwarder::find_recursors(Turn& turn) {
-  find_at_ = Instant::never();
-  if (!settings_.recursors.empty()) return set_recursors(turn, settings_.recursors);
-  is_finding_ = true;
-  send<world::ProgramRan>(turn, calls_, read_resolv_conf(host_resolv_conf), "the host's resolv.conf",
-                          [this](Turn& next, const world::ProgramRan& ran) {
-                            std::vector<Address> found;
-                            for (const std::string& server : parse_resolv_conf(ran.output).servers)
-                              found.push_back(dns_address(server, standard_dns_port));
-                            is_finding_ = false;
-                            find_at_ = next.now.instant + (found.empty() ? resolv_conf_retry : resolv_conf_lifetime);
-                            set_recursors(next, found.empty() ? recursors_ : found);
-                          });
+std::optional<world::DnsUpstream> DnsForwarder::upstream(Turn& turn, const DnsOwner& owner) {
+  const model::DnsConfig* const of_host = resolver(turn, "");
+  const model::DnsConfig* const of_engine = resolver(turn, owner.engine);
+  if (of_host == nullptr || of_engine == nullptr) return std::nullopt;
+  model::DnsConfig settings = with_default_resolver({{}, {}, owner.options}, *of_engine);
+  // The host or the engine may have been pointed at this server.
+  const std::string own = listeners_.address().text();
+  std::erase_if(settings.servers, [&](const std::string& one) { return one + ":53" == own; });
+  world::DnsUpstream out = dns_upstream_of(with_default_resolver(std::move(settings), *of_host));
+  if (!config_.dns.recursors.empty()) {
+    out = {.timeout = out.timeout};
+    for (const Address& one : config_.dns.recursors) out.servers.push_back(one.text());
+  }
+  std::erase(out.servers, own);
+  return out;
 }
 
-void DnsForwarder::set_recursors(Turn& turn, std::vector<Address> recursors) {
-  std::erase_if(recursors, [&](const Address& one) { return !one.is_set() || one == listeners_.address(); });
-  recursors_ = std::move(recursors);
-  for (Forward& pending : std::exchange(waiting_, {})) attempt(turn, std::move(pending));
+void DnsForwarder::set_fallback(Turn& turn) {
+  const auto of_host = upstream(turn, {});
+  if (!of_host) return;
+  world::SetDnsFallback fallback{config_.dns.domain, config_.alloc_dir, config_.dns.allow_from, {*of_host}};
+  for (const auto& [mark, owner] : owners_) {
+    if (!owner.may_forward) continue;
+    const world::DnsUpstream to = upstream(turn, owner).value_or(*of_host);
+    const auto place = std::ranges::find(fallback.upstreams, to) - fallback.upstreams.begin();
+    if (place == std::ssize(fallback.upstreams)) fallback.upstreams.push_back(to);
+    fallback.senders[mark] = {owner.alloc_id, static_cast<std::uint32_t>(place)};
+  }
+  turn.out.emplace_back(std::move(fallback));
 }
 
-void DnsForwarder::attempt(Turn& turn, Forward pending) {
-  if (recursors_.empty()) return finish(turn, pending, "no other name server is known; set client.dns.recursors");
-  const std::size_t position = (pending.first + pending.attempts++) % recursors_.size();
-  const Address& to = recursors_[position];
-  send<world::DnsForwarded>(turn, calls_, world::ForwardDns{{}, pending.query, to, dns_forward_timeout},
-                            "a DNS recursor",
-                            [this, pending, position, to](Turn& next, const world::DnsForwarded& forwarded) {
-                              if (forwarded.error.empty()) {
-                                preferred_ = position;
-                                finish(next, pending, "");
-                              } else if (pending.attempts < recursors_.size()) {
-                                attempt(next, pending);
-                              } else {
-                                finish(next, pending, to.text() + ": " + forwarded.error);
-                              }
-                            });
-}
-
-void DnsForwarder::finish(Turn& turn, const Forward& pending, const std::string& error) {
-  --total_in_flight_;
-  if (--in_flight_[pending.alloc_id] == 0) in_flight_.erase(pending.alloc_id);
-  ++(error.empty() ? successes_ : failures_);
-  if (error.empty()) return;
-  turn.out.emplace_back(
-      world::AnswerDns{.query = pending.query, .code = world::DnsCode::server_failure, .recursion_available = true});
+void DnsForwarder::carry_out(Turn& turn, world::DnsRelay::Next next) {
+  for (world::AnswerDns& answer : next.answers) turn.out.emplace_back(std::move(answer));
+  if (next.forward)
+    send<world::DnsForwarded>(turn, calls_, *next.forward, "a DNS recursor",
+                              [this, query = next.forward->query](Turn& later, const world::DnsForwarded& result) {
+                                if (result.error.empty()) ++successes_;
+                                carry_out(later, relay_.forwarded(later.now.instant, query, result));
+                              });
+  if (next.error.empty()) return;
+  ++failures_;
   if (warn_at_ > turn.now.instant) return;
   warn_at_ = turn.now.instant + dns_forward_warning_interval;
-  turn.log(world::LogLevel::warn, "failed to forward a query", {{"error", error}}, "client.dns");
+  turn.log(world::LogLevel::warn, "failed to forward a query", {{"error", next.error}}, "client.dns");
 }
 
 }  // namespace core::client

@@ -1,5 +1,5 @@
-// Forwards queries for names outside the cluster's domain. It tries each recursor once, starting with the last one that
-// responded, and answers SERVFAIL if all fail. It has no cache.
+// Forwards queries for names outside the cluster's domain to the servers that their sender would otherwise ask. It has
+// no cache. It also tells the shell how to go on with that when the agent has stopped.
 #pragma once
 
 #include <cstdint>
@@ -7,44 +7,47 @@
 #include <string>
 #include <vector>
 
+#include "core/client/dns/askers.hpp"
 #include "core/client/dns/listeners.hpp"
+#include "core/world/dns_relay.hpp"
 
 namespace core::client {
 
 class DnsForwarder {
  public:
   DnsForwarder(const Config& config, Calls& calls, const DnsListeners& listeners)
-      : settings_(config.dns), listeners_(listeners), calls_(calls) {}
+      : config_(config), listeners_(listeners), calls_(calls) {}
 
-  /// Finishes the query, now or later. `alloc_id` is empty if the sender is not a task.
-  void forward(Turn& turn, world::DnsQueryId query, const std::string& alloc_id);
+  /// Finishes the query, now or later.
+  void forward(Turn& turn, const world::DnsQueried& query, const DnsOwner& owner);
+  void forward(Turn& turn, world::DnsQueryId query, const std::string& alloc_id) {
+    forward(turn, world::DnsQueried{query, "", {}, false, "", {std::to_string(query.value)}}, DnsOwner{alloc_id});
+  }
+  /// Takes the node's tasks, whenever they have changed.
+  void follow(Turn& turn, const std::map<std::string, DnsOwner>& owners);
   std::uint64_t successes() const { return successes_; }
   std::uint64_t failures() const { return failures_; }
 
   using Hooks = parts::Hooks<>;
 
  private:
-  struct Forward {
-    world::DnsQueryId query;
-    std::string alloc_id;
-    std::size_t first = 0;  // the position of the first recursor to try
-    std::size_t attempts = 0;
+  struct Resolver {
+    std::optional<model::DnsConfig> settings;  // empty until the first read has ended
+    Instant read_at;                           // after this, the next use reads them again
   };
-  void find_recursors(Turn& turn);
-  void set_recursors(Turn& turn, std::vector<Address> recursors);
-  void attempt(Turn& turn, Forward pending);
-  void finish(Turn& turn, const Forward& pending, const std::string& error);
 
-  const DnsSettings& settings_;
+  const model::DnsConfig* resolver(Turn& turn, const std::string& engine);
+  std::optional<world::DnsUpstream> upstream(Turn& turn, const DnsOwner& owner);
+  void set_fallback(Turn& turn);
+  void carry_out(Turn& turn, world::DnsRelay::Next next);
+
+  const Config& config_;
   const DnsListeners& listeners_;
   Calls::Owner calls_;
-  std::vector<Address> recursors_;
-  std::size_t preferred_ = 0;
-  Instant find_at_;  // after this, the next query reads resolv.conf again
-  bool is_finding_ = false;
-  std::vector<Forward> waiting_;                  // for the first recursors
-  std::map<std::string, std::size_t> in_flight_;  // by allocation ID
-  std::size_t total_in_flight_ = 0;
+  world::DnsRelay relay_;
+  std::map<std::string, Resolver> resolvers_;                    // by engine, and "" for the host's
+  std::vector<std::pair<world::DnsQueried, DnsOwner>> waiting_;  // for a first read
+  std::map<std::string, DnsOwner> owners_;
   Instant warn_at_;
   std::uint64_t successes_ = 0;
   std::uint64_t failures_ = 0;

@@ -31,6 +31,11 @@ void DnsListeners::on(Turn& turn, const HostKnown& known) {
   address_ = settings_.address.empty() ? default_dns_address(node_.get(), *known.host, settings_.port)
                                        : dns_address(settings_.address, settings_.port);
   on(turn, NodeChanged{});
+}
+
+// Until the client knows its tasks, the process that stands in for the previous agent serves them better.
+void DnsListeners::on(Turn& turn, const ClientStarted&) {
+  if (!address_.is_set()) return;
   send<world::DnsListening>(turn, calls_, world::ListenDns{{}, "", "", address_}, "the DNS server to listen",
                             [this](Turn& next, const world::DnsListening& listening) {
                               if (listening.error.empty())

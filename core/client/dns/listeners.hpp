@@ -20,8 +20,9 @@ class DnsListeners {
   /// The address on the host.
   const Address& address() const { return address_; }
 
-  using Hooks = parts::Hooks<parts::Timer, HostKnown, NodeChanged, AllocChanged, AllocRemoved>;
+  using Hooks = parts::Hooks<parts::Timer, HostKnown, NodeChanged, AllocChanged, AllocRemoved, ClientStarted>;
   void on(Turn& turn, const HostKnown& known);
+  void on(Turn& turn, const ClientStarted&);
   void on(Turn& turn, const NodeChanged&);
   void on(Turn& turn, const AllocChanged& changed) { follow(turn, changed.alloc_id); }
   void on(Turn& turn, const AllocRemoved& removed) { follow(turn, removed.alloc_id); }

@@ -27,7 +27,7 @@ void DnsServer::serve(Turn& turn, const world::DnsQueried& query, Instant since)
   DnsName name = parse_dns_name(query.labels, settings_.domain);
   const bool is_ours = name.kind != DnsName::Kind::outside;
   if (!is_ours && asker.may_forward)
-    return forwarder_.forward(turn, query.query, asker.alloc != nullptr ? asker.alloc->id : "");
+    return forwarder_.forward(turn, query, asker.owner != nullptr ? *asker.owner : DnsOwner{});
   world::AnswerDns answer{.query = {}, .code = world::DnsCode::refused};
   if (is_ours && asker.may_resolve) {
     DnsCatalog::Found found;
@@ -55,6 +55,8 @@ world::AnswerDns DnsServer::records_for(Turn& turn, const DnsName& name, std::ui
 
 void DnsServer::wake(Turn& turn) {
   if (deadline() > turn.now.instant) return;
+  if (std::exchange(followed_version_, askers_.owners_version()) != askers_.owners_version())
+    forwarder_.follow(turn, askers_.owners());
   seen_version_ = version();
   release_at_ = Instant::never();
   for (const Held& held : std::exchange(held_, {})) serve(turn, held.query, held.since);

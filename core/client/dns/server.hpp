@@ -25,7 +25,10 @@ class DnsServer {
   using Hooks = parts::Hooks<parts::Timer, world::DnsQueried>;
   void on(Turn& turn, const world::DnsQueried& query) { serve(turn, query, turn.now.instant); }
   void wake(Turn& turn);
-  Instant deadline() const { return !held_.empty() && version() != seen_version_ ? at_once : release_at_; }
+  Instant deadline() const {
+    if (askers_.owners_version() != followed_version_) return at_once;
+    return !held_.empty() && version() != seen_version_ ? at_once : release_at_;
+  }
 
  private:
   struct Held {
@@ -43,6 +46,7 @@ class DnsServer {
   std::vector<Held> held_;
   Instant release_at_ = Instant::never();
   std::uint64_t seen_version_ = 0;
+  std::uint64_t followed_version_ = 0;      // of the owners that the forwarder has
   std::array<std::uint64_t, 4> answers_{};  // by world::DnsCode
   std::uint64_t stale_answers_ = 0;
 };

@@ -29,4 +29,9 @@ std::string client_name_server(const TaskPlace& place, const drivers::NetworkOpt
   return is_bridge && !dns_address(address->second, 0).is_loopback() ? address->second : "";
 }
 
+std::string resolver_engine(const TaskPlace& place) {
+  const bool has_dns_block = !place.group.networks.empty() && place.group.networks.front().dns;
+  return !has_dns_block && (place.task.driver == "docker" || place.task.driver == "podman") ? place.task.driver : "";
+}
+
 }  // namespace core::client

@@ -22,4 +22,9 @@ bool has_group_dns(const model::TaskGroup& group);
 /// Returns the name server for a task whose job names none, or "" to leave the task's resolver unchanged.
 std::string client_name_server(const TaskPlace& place, const drivers::NetworkOptions& options);
 
+/// Returns the container engine whose resolver settings the task would get without the server, or "" for the host's.
+std::string resolver_engine(const TaskPlace& place);
+/// The exec2 driver ignores the name servers of a task, which inherits the plugin's. So that plugin gets the client's.
+inline bool passes_resolver_to_tasks(std::string_view plugin_label) { return plugin_label.contains("exec2"); }
+
 }  // namespace core::client

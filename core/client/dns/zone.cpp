@@ -103,11 +103,17 @@ DnsName parse_dns_name(std::span<const std::string> labels, std::string_view dom
 world::AnswerDns dns_records(const DnsName& name, std::uint16_t type, std::vector<const DnsInstance*> instances,
                              const std::string& domain, Rng& rng) {
   world::AnswerDns out;
+  // A name exists if another exists below it (RFC 8020), as "2.web" does with the tag "v1.2".
+  const bool is_branch = !name.tag.empty() && std::ranges::any_of(instances, [&](const DnsInstance* one) {
+    return std::ranges::any_of(one->tags, [&](const std::string& tag) { return tag.ends_with('.' + name.tag); });
+  });
   if (!name.tag.empty())
     std::erase_if(instances, [&](const DnsInstance* one) { return std::ranges::count(one->tags, name.tag) == 0; });
-  if (name.kind == DnsName::Kind::missing || (name.kind == DnsName::Kind::service && instances.empty()))
+  if (name.kind == DnsName::Kind::missing || (name.kind == DnsName::Kind::service && instances.empty() && !is_branch))
     out.code = world::DnsCode::no_such_name;
   if (name.kind == DnsName::Kind::apex && type == world::dns_type::soa) out.answers.push_back({domain, type});
+  if (name.kind == DnsName::Kind::apex && type == world::dns_type::ns)
+    out.answers.push_back({domain, type, {}, domain});
   if (dns_type_selects(type, name.address)) out.answers.push_back({"", dns_type_of(name.address), name.address});
   if (instances.size() > 1)
     std::ranges::rotate(instances, instances.begin() + static_cast<std::ptrdiff_t>(rng.below(instances.size())));

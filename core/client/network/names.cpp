@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include "core/base/address.hpp"
+#include "core/client/dns/resolver_settings.hpp"
 #include "core/client/task/interpolation.hpp"
 
 namespace core::client {
@@ -145,15 +146,14 @@ model::DnsConfig parse_resolv_conf(std::string_view text) {
     words.erase(words.begin());
     if (key == "nameserver") out.servers.push_back(words.front());
     if (key == "search") out.searches = words;  // the last line wins
-    if (key == "options") out.options = words;
+    if (key == "domain") out.searches = {words.front()};
+    if (key == "options") out.options.insert(out.options.end(), words.begin(), words.end());
   }
   return out;
 }
 
 std::string resolv_conf(model::DnsConfig wanted, const model::DnsConfig& of_host) {
-  if (wanted.servers.empty()) wanted.servers = of_host.servers;
-  if (wanted.searches.empty()) wanted.searches = of_host.searches;
-  if (wanted.options.empty()) wanted.options = of_host.options;
+  wanted = with_default_resolver(std::move(wanted), of_host);
   std::string out;
   if (!wanted.searches.empty()) out += one_line(fmt::format("search {}", fmt::join(wanted.searches, " ")));
   for (const std::string& server : wanted.servers) out += one_line("nameserver " + server);

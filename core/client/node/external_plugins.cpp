@@ -1,4 +1,5 @@
 #include "core/client/node/external_plugins.hpp"
+#include "core/client/dns/task_resolver.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -36,7 +37,13 @@ wire::plugin::NomadConfig config_for_plugins(const Config& config, const world::
 void ExternalPlugins::on(Turn& turn, const HostKnown& known) {
   if (config_.external.programs.empty()) return;
   const wire::plugin::NomadConfig agent = config_for_plugins(config_, *known.host);
-  for (const plugins::Program& program : config_.external.programs) entries_.try_emplace(program.label, program, agent);
+  const auto& attributes = node_.get().attributes;
+  const auto dns = attributes.find(dns_address_attribute);
+  for (plugins::Program program : config_.external.programs) {
+    if (dns != attributes.end() && config_.dns.port == standard_dns_port && passes_resolver_to_tasks(program.label))
+      program.name_servers = {dns->second, dns->second, group_dns_ip};  // a group network may have no route to the host
+    entries_.try_emplace(program.label, program, agent);
+  }
   phase_ = Phase::loading;
   phase_ends_ = turn.now.instant + plugin_load_timeout;
   startup_.hold();

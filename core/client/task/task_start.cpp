@@ -85,7 +85,8 @@ std::expected<drivers::TaskOrder, drivers::Refused> Task::order() const {
                             .device_env = prepared_->device_env,
                             .user = user_of(place()),
                             .planned = runner_.stored().handle,
-                            .node_cpu_mhz = model::capacity_of(facilities_.node.get()).cpu};
+                            .node_cpu_mhz = model::capacity_of(facilities_.node.get()).cpu,
+                            .name_server_count = prepared_->name_server_count};
 }
 
 void Task::carry_out(Turn& turn, const TaskRunner::Start&) {

@@ -16,6 +16,7 @@
 
 #include <fmt/format.h>
 
+#include "io-real/host/plugins/plugin_resolver.hpp"
 #include "io-real/host/plugins/plugin_socket.hpp"
 #include "io-real/host/supervisor/supervisor_spec.hpp"
 #include "io-real/host/supervisor/task_process.hpp"
@@ -155,8 +156,17 @@ std::expected<LaunchedPlugin, std::string> launch_plugin(const fs::path& state_d
   std::vector<std::string> argv = start.args;
   argv.insert(argv.begin(), start.path);
   pid_t pid = 0;
-  const int error =
-      spawn_command(std::move(argv), plugin_environment(sockets), {-1, output.write.get(), errors.write.get()}, pid);
+  int error = 0;
+  const auto spawn = [&] {
+    error = spawn_command(argv, plugin_environment(sockets), {-1, output.write.get(), errors.write.get()}, pid);
+  };
+  if (start.name_servers.empty()) {
+    spawn();
+  } else if (const std::string why = with_name_servers(start.name_servers, state_dir / "plugin-resolv.conf", spawn);
+             !why.empty()) {
+    write_all(errors.write.get(), "[WARN] the plugin's tasks cannot resolve service names: " + why + '\n');
+    spawn();
+  }
   if (error != 0) return std::unexpected(errno_text("fork/exec " + start.path, error));
 
   Fd process = open_child(pid);

@@ -130,14 +130,18 @@ class PluginTaskSupervisor {
     }
   }
 
-  // A signal goes to the task's main processes, which are those whose parent is outside the cgroup.
+  // A signal goes to the task's main processes, which are those whose parent is outside the cgroup, and to the process
+  // groups that they lead: a wrapper such as `unshare --fork` does not pass it on.
   void obey(int signal) {
     if (signal == SIGKILL) is_killed_ = true;
     if (signal <= 0 || signal >= NSIG || is_killed_) return;
     const std::vector<pid_t> members = cgroup_members(cgroup_);
-    std::vector<pid_t> main = members;
-    std::erase_if(main, [&](pid_t pid) { return std::ranges::count(members, parent_process(pid)) != 0; });
-    for (const pid_t pid : main) ::kill(pid, signal);
+    const auto is_main = [&](pid_t pid) {
+      return std::ranges::count(members, pid) != 0 && std::ranges::count(members, parent_process(pid)) == 0;
+    };
+    std::vector<pid_t> targets = members;
+    std::erase_if(targets, [&](pid_t pid) { return !is_main(pid) && !is_main(::getpgid(pid)); });
+    for (const pid_t pid : targets) ::kill(pid, signal);
   }
 
   void end() {

@@ -7,6 +7,7 @@
 
 #include "core/describe/text.hpp"
 #include "core/model/unresponsive.hpp"
+#include "core/world/dns_relay.hpp"
 #include "simulator/rules/jobs/rows.hpp"
 #include "simulator/worlds/cluster/dns_route.hpp"
 
@@ -149,6 +150,12 @@ Rule::Wrong DnsAnswers::judge_rights(NodeId node, const Query& query, bool is_re
   if (is_refused && task != tasks.end() && !task->second.ended && known_.is_undisturbed(node, {}) &&
       task->second.runs_since + task->second.life.starts_in <= query.at)
     return fmt::format("refuses task {} of {}", query.task->task, asker->name);
+  const auto& fallback = cluster_.world().host(node).dns().fallback();
+  if (!is_refused && !query.name && (!query.event.is_local || !query.event.cgroup.empty()) &&
+      !fallback.upstreams.empty() && task != tasks.end() && !task->second.ended &&
+      task->second.runs_since + task->second.life.starts_in + dns_lag <= query.at &&
+      known_.is_undisturbed(node, dns_lag) && core::world::find_dns_sender(fallback.senders, query.event) == nullptr)
+    return fmt::format("would refuse task {} of {} once the agent has stopped", query.task->task, asker->name);
   return std::nullopt;
 }
 

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "core/client/dns/resolver_settings.hpp"
+#include "core/world/dns_relay.hpp"
 #include "tests/core/client/rig.hpp"
 
 namespace tests {
@@ -95,6 +97,40 @@ TEST_F(ClientDns, ForwardsForAnUnknownCgroupButNotForAnEndedAllocation) {
   EXPECT_EQ(answers.back().code, Code::refused);
   ask({"example", "test"}, "");
   EXPECT_EQ(forwards.size(), 1U);
+}
+
+TEST(DnsRelay, ARepeatedQueryGoesToTheNextServerAndNothingIsRemembered) {
+  using core::world::DnsQueryId;
+  core::world::DnsRelay relay;
+  DnsQueryId last;
+  const auto port_for = [&](int second, std::uint16_t id, const char* alloc = "a") {
+    const auto next =
+        relay.start(core::Instant{} + std::chrono::seconds(second), {++last, "", {}, true, "", {"db"}, 1, id}, alloc,
+                    {{"10.0.0.1:1", "10.0.0.1:2", "[fe80::1]:3%eth0"}});
+    return next.forward.value().to.port;
+  };
+  EXPECT_EQ(port_for(0, 7), 1);
+  EXPECT_EQ(port_for(0, 7), 2) << "as musl asks";
+  EXPECT_EQ(relay.forwarded({}, last, {}).answers.size(), 1U) << "the first copy ends too";
+  EXPECT_TRUE(relay.is_idle());
+  EXPECT_EQ(port_for(0, 8), 1);
+  EXPECT_EQ(port_for(3, 9), 1) << "the first server may only be slow";
+  EXPECT_EQ(port_for(5, 8, "b"), 1);
+  EXPECT_EQ(port_for(5, 10), 2) << "as Go asks";
+  EXPECT_EQ(relay.forwarded({}, last, {{}, "SERVFAIL"}).forward.value().zone, "eth0");
+  EXPECT_EQ(relay.forwarded({}, last, {{}, "REFUSED", true}).answers.at(0).code, Code::refused);
+}
+
+TEST(ResolverSettings, AreReadFromBothEngines) {
+  const auto docker = core::client::parse_resolver_settings(
+      "docker", "dockerd --dns 10.0.0.1 --dns 10.0.0.2\n{\"dns-search\": [\"consul\"]}");
+  const auto podman = core::client::parse_resolver_settings(
+      "podman",
+      "dns_servers = [\"10.9.9.9\"]\ndns_searches=['consul']\n dns_servers = [\n \"10.0.0.1\",\n \"10.0.0.2\",\n]\n");
+  for (const auto& found : {docker, podman}) {
+    EXPECT_EQ(found.servers, (Labels{"10.0.0.1", "10.0.0.2"}));
+    EXPECT_EQ(found.searches, Labels{"consul"});
+  }
 }
 
 TEST(ClientDnsWithAcls, AQueryWaitsForTheNextIdentity) {

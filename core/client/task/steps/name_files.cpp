@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "core/base/text.hpp"
+#include "core/client/dns/resolver_settings.hpp"
 #include "core/client/dns/task_resolver.hpp"
 #include "core/client/network/names.hpp"
 #include "core/client/task/interpolation.hpp"
@@ -19,11 +21,25 @@ namespace {
 constexpr const char* resolved_address = "127.0.0.53";
 constexpr const char* resolved_upstreams = "/run/systemd/resolve/resolv.conf";
 
+// A plugin can apply the name servers that it is given only if its tasks have a root file system of their own.
+bool may_lack_dns(const StepTurn& turn) {
+  const drivers::Files files = turn.place.files;
+  const bool inherits =
+      passes_resolver_to_tasks(turn.place.task.driver) &&
+      std::ranges::any_of(turn.config.external.programs, passes_resolver_to_tasks, &plugins::Program::label);
+  return turn.config.dns.enabled && !inherits && files != drivers::Files::image && files != drivers::Files::root;
+}
+
 class NameFiles final : public Step {
  public:
   void begin(StepTurn& turn) override {
     calls_.cancel_all();
-    if (turn.abilities.is_external) return turn.news.push_back(StepDone{});
+    if (turn.abilities.is_external) {
+      if (may_lack_dns(turn))
+        turn.news.emplace_back(StepNoted{task_event::of_source(
+            "DNS", "Service names may not resolve: this driver's tasks use the host's /etc/resolv.conf")});
+      return turn.news.push_back(StepDone{});
+    }
     const drivers::NetworkOptions options = network_options(turn.place, turn.prepared.env);
     const auto hosts = hosts_file(turn.place, options);
     if (!hosts) {
@@ -36,10 +52,12 @@ class NameFiles final : public Step {
     const auto dns = dns_of(turn.place, turn.prepared.env, options);
     const bool is_in_group_network = own_network(turn.place.group) != nullptr && !options.leaves_group_network;
     // Otherwise the container engine writes the file, from drivers::TaskOrder::name_server.
-    const bool writes_file = dns || is_in_group_network || files != drivers::Files::image;
-    name_server_ = writes_file && (!dns || dns->servers.empty()) ? client_name_server(turn.place, options) : "";
-    if (!name_server_.empty() || (dns && files != drivers::Files::host))
-      read_resolver(turn, dns.value_or(model::DnsConfig{}), std::nullopt);
+    writes_resolver_ = dns || is_in_group_network || files != drivers::Files::image;
+    name_server_ = !dns || dns->servers.empty() ? client_name_server(turn.place, options) : "";
+    if (!name_server_.empty())
+      use_own_server(turn, dns.value_or(model::DnsConfig{}), resolver_engine(turn.place));
+    else if (dns && files != drivers::Files::host)
+      read_resolver(turn, *dns, std::nullopt);
     if (!calls_.has_open()) turn.news.emplace_back(StepDone{});
   }
 
@@ -65,23 +83,35 @@ class NameFiles final : public Step {
           const model::DnsConfig found = parse_resolv_conf(ran.output);
           if (!stub && found.servers == std::vector<std::string>{resolved_address})
             return read_resolver(next, wanted, found);
-          const std::string path = next.place.task.name + "/resolv.conf";
-          const std::string text =
-              resolv_conf(wanted, with_own_server(next, stub && found.servers.empty() ? *stub : found));
-          write(next, world::WriteTaskFile{.key = next.key(), .path = path, .bytes = text}, path,
-                {.target = "/etc/resolv.conf", .read_only = true});
+          write_resolver(next, resolv_conf(wanted, stub && found.servers.empty() ? *stub : found));
         });
   }
 
-  // The host's servers stay as a fallback for when the agent is down. Containers get no fallback, because musl asks all
-  // servers at once and would accept their NXDOMAIN for a service.
-  model::DnsConfig with_own_server(const StepTurn& turn, model::DnsConfig host) const {
-    if (name_server_.empty()) return host;
-    if (turn.place.files == drivers::Files::image) host.servers.clear();
-    std::erase(host.servers, name_server_);
-    host.servers.insert(host.servers.begin(), name_server_);
-    std::erase(host.options, "rotate");
-    return host;
+  // Adds the engine's settings and then the host's, and replaces each name server with the client's
+  // (world/dns_relay.hpp). No other server may stay, because musl asks all at once and would accept its NXDOMAIN for a
+  // service.
+  void use_own_server(StepTurn& turn, const model::DnsConfig& wanted, const std::string& engine) {
+    calls_.send<world::ProgramRan>(
+        turn, read_resolver_settings(engine), "the resolver settings",
+        [this, wanted, engine](StepTurn& next, const world::ProgramRan& ran) {
+          if (!ran.error.empty()) return written(next, "failed to read the resolver settings: " + ran.error);
+          model::DnsConfig found = with_default_resolver(wanted, parse_resolver_settings(engine, ran.output));
+          if (!engine.empty()) return use_own_server(next, found, "");
+          const std::size_t recursors = std::min(next.config.dns.recursors.size(), max_name_servers);
+          next.prepared.name_server_count = recursors > 0 ? recursors : dns_upstream_of(found).servers.size();
+          if (!writes_resolver_) return written(next, "");
+          found.servers.assign(next.prepared.name_server_count, name_server_);
+          std::string text = resolv_conf(found, {});
+          for (const std::string& line : base::split<std::string>(ran.output, "\n"))
+            if (line.starts_with("sortlist")) text += line + '\n';
+          write_resolver(next, text);
+        });
+  }
+
+  void write_resolver(StepTurn& turn, const std::string& text) {
+    const std::string path = turn.place.task.name + "/resolv.conf";
+    write(turn, world::WriteTaskFile{.key = turn.key(), .path = path, .bytes = text}, path,
+          {.target = "/etc/resolv.conf", .read_only = true});
   }
 
   template <class Effect>
@@ -107,6 +137,7 @@ class NameFiles final : public Step {
 
   StepCalls calls_;
   std::string name_server_;  // the client's DNS server, if the task uses it
+  bool writes_resolver_ = false;
 };
 
 }  // namespace

@@ -88,7 +88,8 @@ struct Prepared {
   std::vector<world::TaskMount> mounts;
   std::map<std::string, Credential> credentials{};  // keyed by service name, such as "vault"
   std::vector<world::TaskDevice> devices{};
-  Variables device_env{};  // the variables that device plugins have set
+  Variables device_env{};             // the variables that device plugins have set
+  std::size_t name_server_count = 1;  // see drivers::TaskOrder
 };
 
 struct StepTurn;

@@ -1,0 +1,59 @@
+#include "io-real/dns/standby_link.hpp"
+
+#include <sys/socket.h>
+
+#include <array>
+#include <boost/json/serialize.hpp>
+#include <utility>
+
+#include "core/describe/json.hpp"
+#include "io-real/dns/standby.hpp"
+#include "io-real/host/system/process.hpp"
+#include "io-real/host/system/spawn.hpp"
+
+namespace io_real::dns {
+
+void StandbyLink::listener_changed(const std::string& alloc_id) {
+  const auto found = listeners_.find(alloc_id);
+  if (found == listeners_.end()) return send(alloc_id + "\n\n", {});
+  const core::world::ListenDns& wanted = found->second->wanted();
+  send(alloc_id + '\n' + wanted.address.text() + '\n' + wanted.network_namespace, found->second->sockets());
+}
+
+void StandbyLink::set(const core::world::SetDnsFallback& fallback) {
+  if (std::exchange(fallback_, boost::json::serialize(core::describe::to_json(fallback))).empty())
+    return keep_running();
+  send("fallback", {host::memory_file(fallback_).get()});
+}
+
+void StandbyLink::keep_running() {
+  if (process_ && host::wait_for_end(process_, 0)) host::reap(std::exchange(process_, {}));
+  if (!process_) start();
+  check_.expires_after(std::chrono::seconds(1));
+  check_.async_wait([weak = weak_from_this()](boost::system::error_code) {
+    if (const auto self = weak.lock()) self->keep_running();
+  });
+}
+
+void StandbyLink::start() {
+  socket_.reset();
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return;
+  host::Fd ours(ends[0]);
+  const host::Fd theirs = host::lifted(host::Fd(ends[1]));
+  pid_t pid = 0;
+  if (!theirs || host::spawn_helper({standby_argument}, {theirs.get(), -1, -1}, pid, host::HelperSignals::taken) != 0)
+    return;
+  process_ = host::open_child(pid);
+  if (process_) socket_ = std::move(ours);
+  send("fallback", {host::memory_file(fallback_).get()});
+  for (const auto& [alloc_id, listener] : listeners_) listener_changed(alloc_id);
+}
+
+void StandbyLink::send(const std::string& text, const std::vector<int>& files) {
+  if (!socket_ || send_parcel(socket_.get(), text, files)) return;
+  host::kill_process(process_);
+  socket_.reset();
+}
+
+}  // namespace io_real::dns
