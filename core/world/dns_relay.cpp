@@ -24,13 +24,18 @@ DnsRelay::Next DnsRelay::start(Instant now, const DnsQueried& query, const std::
   for (const std::string& label : query.labels) question.append(1, '.').append(label);
   Open open{alloc_id, query.from, query.message_id, std::move(upstream)};
   if (open.upstream.rotate) open.first = rotation_++;
+  Open* repeated = nullptr;
   for (auto [at, end] = questions_.equal_range(question); at != end; ++at) {
-    const Open& earlier = open_.at(at->second);
-    // Go repeats a query with a new ID, so only the time tells that it has given up on a server.
-    const bool is_overdue = now - earlier.asked_at >= open.upstream.timeout - dns_timer_lead;
-    if (earlier.message_id != query.message_id && !is_overdue) continue;
-    open.first = earlier.first;
-    open.attempt = (earlier.attempt + 1) % open.upstream.servers.size();
+    Open& earlier = open_.at(at->second);
+    // Go repeats a query with a new ID, so only the time tells that it has given up on a server. That counts once, or
+    // one lost packet would send everybody to the next server.
+    const bool is_overdue = earlier.awaits_repeat && now - earlier.asked_at >= open.upstream.timeout - dns_timer_lead;
+    if (earlier.message_id == query.message_id || (is_overdue && repeated == nullptr)) repeated = &earlier;
+  }
+  if (repeated != nullptr) {
+    repeated->awaits_repeat = false;
+    open.first = repeated->first;
+    open.attempt = (repeated->attempt + 1) % open.upstream.servers.size();
   }
   open.question = questions_.emplace(std::move(question), query.query);
   ++counts_[alloc_id];
@@ -56,10 +61,12 @@ DnsRelay::Next DnsRelay::forwarded(Instant now, DnsQueryId query, const DnsForwa
   Next next;
   if (result.error.empty()) {
     // The socket has its response, so its copies of the query need not wait for silent servers.
-    for (auto [at, end] = questions_.equal_range(open.question->first); at != end; ++at)
-      if (const Open& other = open_.at(at->second);
-          &other != &open && other.message_id == open.message_id && other.from == open.from)
+    for (auto [at, end] = questions_.equal_range(open.question->first); at != end; ++at) {
+      Open& other = open_.at(at->second);
+      if (&other != &open && other.message_id == open.message_id && other.from == open.from)
         next.answers.push_back(dns_failure(at->second));
+      if (other.first == open.first && other.attempt == open.attempt) other.awaits_repeat = false;  // its server works
+    }
     close(query);
   } else if (++open.attempt < open.upstream.servers.size()) {
     return ask(now, query, open);

@@ -64,6 +64,7 @@ class DnsRelay {
     std::size_t first = 0;    // the server that the order starts with
     std::size_t attempt = 0;  // the place in that order of the server that is being asked
     Instant asked_at{};
+    bool awaits_repeat = true;  // a later query with another ID may be its sender's next attempt
     Questions::iterator question{};
   };
 

@@ -88,6 +88,9 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"held-job-loses-node", "client-3 is down"}, Found{"handle-not-kept", "client-2 starts again"},
         Found{"poststop-without-plugin", "1 task failed (could not mount CSI volume shared"},
         Found{"registered-with-own-server", "client-1 is elected leader of term 4"},
+        Found{"drain-behind-plan", "drain of client-1 started"},
+        Found{"rejoined-between-looks", "client-1 exits with code 0: left"},
+        Found{"updated-while-prepared", "5 allocations updated in place"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     Files disk;
     const auto file = parse_replay_file(
@@ -426,7 +429,8 @@ TEST(Hunt, GoesOnOrStopsAtTheFirstFailure) {
 TEST(Hunt, ProgressCountsAPointOnceHoweverManyScenariosReachedIt) {
   Hunted so_far;
   so_far.tallies = {{.scenario = "a", .virtual_seconds = 1, .reached = {{"one", 3}, {"two", 0}, {"three", 1}}},
-                    {.scenario = "b", .virtual_seconds = 1, .reached = {{"one", 1}, {"two", 0}, {"three", 0}}}, {.scenario = "a fast world", .reached = {{"a situation", 1}}}};
+                    {.scenario = "b", .virtual_seconds = 1, .reached = {{"one", 1}, {"two", 0}, {"three", 0}}},
+                    {.scenario = "a fast world", .reached = {{"a situation", 1}}}};
   EXPECT_EQ(commands::points_text(so_far), "2 of " + std::to_string(coverage::point_count) + " points");
 }
 

@@ -45,8 +45,12 @@ std::string format_check(const Json& check) {
   say("Timestamp", format_time(number(check, "Timestamp") * ns_a_second));
   std::string output = text(check, "Output");
   while (output.ends_with('\n')) output.pop_back();
-  say("Output", std::move(output));
-  return format_table(rows);
+  const auto lines = lines_of(output);
+  say("Output", lines.front());
+  for (Row& row : rows)
+    if (row.back().empty()) row.back() = "<none>";
+  for (std::size_t i = 1; i < lines.size(); ++i) rows.push_back({"", "", lines[i]});
+  return format_table(rows, Blank::kept);
 }
 
 }  // namespace

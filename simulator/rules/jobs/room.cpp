@@ -238,7 +238,13 @@ void owe_placement(const Moment& moment, const Group& group, const model::Job* o
   };
   const auto node = takes(*group.job);
   if (node == moment.nodes.end() || (older != nullptr && takes(*older) == moment.nodes.end())) return;
-  debts.push_back(fmt::format("{}, although {} has enough capacity", what, (*node)->name));
+  // Another allocation may have taken the room and given it back between two looks. That begins a new debt.
+  std::uint64_t freed = (*node)->create_index;
+  moment.state.allocs_of_node((*node)->id, [&](const Alloc& alloc) {
+    if (alloc->client_terminal()) freed = std::max(freed, alloc->modify_index);
+    return true;
+  });
+  debts.push_back(fmt::format("{}, although {} has enough capacity since index {}", what, (*node)->name, freed));
 }
 
 bool gives_its_room(const Change& change, const model::Allocation& stopped) {

@@ -101,7 +101,9 @@ class Updates final : public Promise {
       // A canary of a system job replaces an allocation. It does not wait for allocations on nodes that had none.
       const Alloc next = is_stopped ? change.after.alloc(later->next_allocation) : nullptr;
       const bool is_for_canary = is_per_node(*group.job) && next != nullptr && is_canary(*next);
-      healthy_stopped += is_stopped && is_healthy && is_in_service(*alloc) && !is_for_canary ? 1 : 0;
+      healthy_stopped +=
+          is_stopped && is_healthy && is_in_service(*alloc) && is_reported_serving(state, *alloc) && !is_for_canary ? 1
+                                                                                                                    : 0;
       not_healthy += is_healthy && (passes_checks(*alloc) || !updates_heed_checks(spec_of(*alloc))) ? 0 : 1;
     }
     const std::int32_t limit = group.spec->update->max_parallel;

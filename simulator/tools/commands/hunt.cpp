@@ -23,13 +23,13 @@
 namespace simulator::commands {
 namespace {
 
-// Beside an installed program, or in the checkout of a built one.
+// Beside an installed program, in the checkout of a built one, or in the current folder.
 std::string shipped_scenarios() {
   std::error_code ignored;
   const auto folder = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path();
   for (const char* const path : {"../share/nomad/scenarios", "../../../scenarios"})
     if (std::filesystem::exists(folder / path / "generated.yaml", ignored)) return (folder / path).lexically_normal();
-  return "";
+  return std::filesystem::exists("scenarios/generated.yaml", ignored) ? "scenarios" : "";
 }
 
 std::expected<std::vector<search::Subject>, std::string> subjects_named(const std::vector<std::string>& names) {
@@ -38,7 +38,9 @@ std::expected<std::vector<search::Subject>, std::string> subjects_named(const st
   std::vector<search::Subject> out;
   for (const std::string& name : *files) {
     auto scenario = load_scenario(name);
-    if (!scenario) return std::unexpected(scenario.error());
+    if (!scenario)
+      return std::unexpected(scenario.error() +
+                             (name.contains('.') ? "" : "; the worlds are api, gossip, jobs and raft"));
     out.emplace_back(std::move(*scenario));
   }
   return out;
@@ -145,7 +147,10 @@ class Hunter {
   void print_counts(const Judgements& counts) const {
     fmt::print("{:<32}{:>10}{:>10}{:>8}\n", "world or scenario", "runs", "seconds", "failed");
     for (const search::Tally& tally : total_.tallies)
-      fmt::print("{:<32}{:>10}{:>10.1f}{:>8}\n", tally.scenario, tally.runs(), tally.run_seconds, tally.fell);
+      if (tally.runs() > 0)
+        fmt::print("{:<32}{:>10}{:>10.1f}{:>8}\n", tally.scenario, tally.runs(), tally.run_seconds, tally.fell);
+    if (const auto left = std::ranges::count(total_.tallies, 0, &search::Tally::runs); left > 0)
+      fmt::print("{} more did not get a turn\n", left);
     fmt::print("\n{:<12}{:>12}  excused\n", "rule", "judged");
     for (const std::string_view name : checkers::rule_names()) {
       const std::string start = fmt::format("{}: ", name);
@@ -153,6 +158,7 @@ class Hunter {
       for (auto one = counts.lower_bound(start); one != counts.end() && one->first.starts_with(start); ++one)
         excuses.push_back(fmt::format("  {} ({})", one->second, one->first.substr(start.size())));
       const auto own = counts.find(std::string(name));
+      if (own == counts.end() && excuses.empty()) continue;
       fmt::print("{:<12}{:>12}{}\n", name, own == counts.end() ? 0 : own->second, fmt::join(excuses, ""));
     }
     fmt::print("\n");
@@ -194,6 +200,7 @@ int hunt(const Invocation& invocation) {
   if (!names) return refuse("hunt", names.error());
   if (options.help_asked()) return fmt::print("{}", options.help()), exit_held;
   if (options.given("--on")) settings.cluster = cluster;
+  if (std::error_code error; !settings.folder.empty()) std::filesystem::create_directories(settings.folder, error);
   for (const std::string& wrong :
        {settings.cluster ? "" : check_cluster_options(options), cannot_be_written({}, settings.folder)})
     if (!wrong.empty()) return refuse("hunt", wrong);

@@ -118,10 +118,12 @@ TEST(DnsRelay, ARepeatedQueryGoesToTheNextServerAndNothingIsRemembered) {
   EXPECT_EQ(port_for(5, 8, "b"), 1);
   EXPECT_EQ(port_for(5, 10), 2) << "as Go asks";
   EXPECT_EQ(relay.forwarded({}, last, {{}, "SERVFAIL"}).forward.value().zone, "eth0");
-  EXPECT_EQ(relay.forwarded({}, last, {{}, "REFUSED", true}).answers.at(0).code, Code::refused);
+  EXPECT_EQ(relay.forwarded({}, last, {{}, "REFUSED", true}).answers.at(0).code, core::world::DnsCode::refused);
+  EXPECT_EQ(port_for(5, 11), 1) << "a lost query is repeated only once";
 }
 
 TEST(ResolverSettings, AreReadFromBothEngines) {
+  using Labels = std::vector<std::string>;
   const auto docker = core::client::parse_resolver_settings(
       "docker", "dockerd --dns 10.0.0.1 --dns 10.0.0.2\n{\"dns-search\": [\"consul\"]}");
   const auto podman = core::client::parse_resolver_settings(

@@ -80,6 +80,10 @@ TEST(Histories, AnUnhealthyDriverStopsNothingOnOtherNodesOfItsClass) {
   expect_to_hold(888005942, "the plugin external of client-4", true);
 }
 
+TEST(Histories, AFailedSuccessorIsKeptWhileItsPredecessorRuns) {
+  expect_to_hold(601520, "failed, unhealthy, replaces", true);
+}
+
 TEST(Histories, ASeedIsOneRun) {
   const Played first = play(draw_history(7, max_steps), {}, Telling::everything);
   EXPECT_EQ(first.story, play(draw_history(7, max_steps), {}, Telling::everything).story);
