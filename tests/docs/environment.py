@@ -40,8 +40,8 @@ SECTIONS = {
         "SSL_CERT_*": "Directories, and file, of the system's CA certificates",
         "GIT_SSH_COMMAND": "SSH command for Git artifacts, if `client.artifact.set_environment_variables` passes it on",
         "ZONEINFO": "Directory of the time zone database, for periodic jobs",
-        "AWS_EC2_* *_ENV_URL": "Address of the metadata service that [`client.cloud`](../operating/cloud.md) names. Auto-join "
-                               "on AWS uses the first one too",
+        "AWS_EC2_*_ENDPOINT *_ENV_URL": "Address of the metadata service that [`client.cloud`](../operating/cloud.md) names. "
+                                        "Auto-join on AWS uses the first one too",
         "AWS_*_KEY* AWS_SESSION_TOKEN GOOGLE_APPLICATION_*":
             "Credentials for [auto-join](../operating/joining.md) on AWS and Google Cloud, and for artifacts as in the next row",
         "AWS_* GOOGLE_* STORAGE_*":
@@ -55,9 +55,11 @@ SECTIONS = {
         "CONSUL_*": "Defaults for the agent's [`consul` block](configuration.md). `nomad setup consul` and "
                     "`nomad operator debug` read those for the address, the token and the certificates",
         "VAULT_NAMESPACE": "Vault namespace for the agent and for `nomad setup vault`",
-        "VAULT_ADDR VAULT_TOKEN VAULT_C*": "Connection to Vault for `nomad setup vault` and `nomad operator debug`, and defaults "
-                                           "for a `keyring \"transit\"` block",
-        "VAULT_SKIP_VERIFY VAULT_TLS_*": "Further defaults for that block",
+        "VAULT_ADDR VAULT_TOKEN VAULT_CACERT VAULT_CAPATH VAULT_CLIENT_*":
+            "Connection to Vault for `nomad setup vault` and `nomad operator debug`, and defaults for a `keyring \"transit\"` block",
+        "VAULT_SKIP_VERIFY VAULT_TLS_* VAULT_CACERT_BYTES":
+            "Further defaults for that block. The variables for TLS are also defaults for a client's `vault` blocks",
+        "VAULT_AGENT_ADDR": "Replaces the address in both kinds of block, and for `nomad setup vault`",
         "VAULT_TRANSIT_* TRANSIT_WRAPPER_*": "These override that block's `disable_renewal`, `key_name` and `mount_path`",
     },
     "Other": {

@@ -133,7 +133,7 @@ std::string format_var(const Json& variable, const Paint& paint) {
   basics.push_back({"Check Index", std::to_string(number(variable, "ModifyIndex"))});
   std::vector<Row> items;
   for (const auto& [name, item] : members(variable, "Items")) items.push_back({name, text(*item)});
-  return format_pairs(basics) + "\n\n" + paint.bold("Items") + "\n" + format_pairs(items);
+  return format_pairs(basics) + "\n\n" + paint.bold("Items") + "\n" + format_pairs(items, 0);  // people copy the values
 }
 
 int tell_var_conflict(Call& call, std::uint64_t index, const std::string& body) {
