@@ -226,6 +226,16 @@ void Exchanges::answered(Turn& turn, Sessions::iterator at, serf::StreamMessage 
   auto* state = std::get_if<serf::PushPull>(&message);
   if (state == nullptr || pinging) return finish(turn, at, "unexpected message type in the reply");
   const bool join = at->second.purpose != Purpose::sync;
+  // The leave of an unknown member is ignored. But a member that has left and still answers is waiting for its removal
+  // from Raft, and a restarted server may be the only one that can do it. So that member is introduced first.
+  const auto is_peer = [&](const serf::NodeState& node) {
+    return node.address == at->second.peer.ip && node.port == at->second.peer.port;
+  };
+  const auto leaver = join && std::ranges::count_if(state->nodes, is_peer) == 1
+                          ? std::ranges::find_if(state->nodes, is_peer)
+                          : state->nodes.end();
+  if (leaver != state->nodes.end() && leaver->state == serf::NodeState::left)
+    state->nodes.insert(leaver, serf::NodeState(*leaver))->state = serf::NodeState::alive;
   finish(turn, at, pool_.merge(turn, std::move(*state), join).value_or(""));
 }
 

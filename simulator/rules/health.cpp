@@ -26,7 +26,8 @@ void Health::look(const Cluster& cluster) {
     for (NodeId to = 0; to < servers_; ++to) {
       note(open_[from * servers_ + to], all_open || world.network().reaches(from, to));
       const io_sim::Link& link = world.network().link(from, to);
-      note(reliable_[from * servers_ + to], link.loss == 0 || is_sound(link, std::chrono::seconds(1)));
+      note(reliable_[from * servers_ + to],
+           (link.loss == 0 && link.largest_packet == 0) || is_sound(link, std::chrono::seconds(1)));
     }
   }
 }

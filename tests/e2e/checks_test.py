@@ -189,7 +189,7 @@ class ChecksTest(support.TestCase):
     def test_what_only_consul_can_do_is_refused(self) -> None:
         agent = self.dev_agent()
         for setting, words in (
-                ('success_before_passing = 3', "success_before_passing may only be set for Consul service checks"),
+                ('failures_before_warning = 3', "failures_before_warning may only be set for Consul service checks"),
                 ('address_mode = "driver"', "address_mode = driver may only be set for Consul service checks"),
                 ('method = "FETCH"', 'method type "FETCH" not supported in Nomad http check')):
             path = self.write("bad.nomad", support.job("bad", group=service(80, check("x", more='path = "/"\n' + setting))))

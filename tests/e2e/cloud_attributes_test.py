@@ -95,16 +95,25 @@ class CloudAttributesTest(support.TestCase):
             self.assertEqual(code, 1)
             self.assertIn(message, output + errors)
 
+    def test_one_failing_item_is_named_and_read_later(self):
+        metadata = Metadata(self, "aws")
+        metadata.trouble = lambda request: request.path.endswith("/mac") and (503, "")
+        agent = self.start(self.client(f'cloud = "aws"\ncloud_metadata_url = "{metadata.url}/"'), metadata)
+        wait_until(lambda: "platform.aws.instance-type" in facts(agent)[0], "the other attributes are there")
+        self.assertRegex(agent.output(), "skipped a cloud attribute.*mac: status 503")
+        self.assertEqual(len(metadata.asked("ami-id")), 1, "a retry continues where it failed")
+        metadata.trouble = lambda request: None
+        wait_until(lambda: facts(agent) == expected("aws"), "it is read again", 60 + support.PATIENCE)
+
     def test_a_late_service_and_an_outage_during_a_restart(self):
         metadata, unused = Metadata(self, "aws"), Metadata(self, "aws")
-        metadata.trouble = lambda request: request.path.endswith("/mac") and (503, "")
+        metadata.trouble = lambda request: request.path.endswith("/ami-id") and (503, "")
         agent = self.start(self.client(f'cloud = "aws"\ncloud_metadata_url = "{metadata.url}/"'), unused)
-        self.assertEqual(facts(agent), ({}, {}), "a partial result is not used")
+        self.assertEqual(facts(agent), ({}, {}))
         self.run_job(agent, "spot", kind="system", more=ON_SPOT)
         metadata.trouble = lambda request: None
         alloc, = agent.running("spot")
         process = agent.task_process(alloc)
-        self.assertEqual(len(metadata.asked("ami-id")), 1, "a retry continues where it failed")
         wait_until(lambda: os.path.exists(os.path.join(agent.data, "client/cloud-attributes")), "the attributes are saved")
 
         over = threading.Event()

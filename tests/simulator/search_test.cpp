@@ -91,6 +91,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"drain-behind-plan", "drain of client-1 started"},
         Found{"rejoined-between-looks", "client-1 exits with code 0: left"},
         Found{"updated-while-prepared", "5 allocations updated in place"},
+        Found{"left-while-leader-was-down", "server-1 exits with code 0: left"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     Files disk;
     const auto file = parse_replay_file(
