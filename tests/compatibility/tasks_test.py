@@ -66,7 +66,7 @@ class TaskCases:
             self.command(agent, "alloc", "signal", "-s", "SIGUSR2", "-task", task, alloc["ID"])
             self.log_is(agent, alloc, task, [*log, "signalled", "ready"])
             state = wait_until(lambda: (now := self.task_state(agent, alloc, task))["Restarts"] == 1 and now, "one restart")
-            self.assertEqual([event["ExitCode"] for event in state["Events"] if event["Type"] == "Terminated"], [3])
+            self.assertEqual([event["ExitCode"] for event in state["Events"] if event["Type"] == "Terminated"], [3], state)
         self.assertFalse(process.lives())
         self.stop_job(agent)
 

@@ -56,7 +56,8 @@ SECTIONS = {
                     "`nomad operator debug` read those for the address, the token and the certificates",
         "VAULT_NAMESPACE": "Vault namespace for the agent and for `nomad setup vault`",
         "VAULT_ADDR VAULT_TOKEN VAULT_CACERT VAULT_CAPATH VAULT_CLIENT_*":
-            "Connection to Vault for `nomad setup vault` and `nomad operator debug`, and defaults for a `keyring \"transit\"` block",
+            "Connection to Vault for `nomad setup vault` and `nomad operator debug`, and defaults for a "
+            "`keyring \"transit\"` block",
         "VAULT_SKIP_VERIFY VAULT_TLS_* VAULT_CACERT_BYTES":
             "Further defaults for that block. The variables for TLS are also defaults for a client's `vault` blocks",
         "VAULT_AGENT_ADDR": "Replaces the address in both kinds of block, and for `nomad setup vault`",

@@ -29,7 +29,7 @@ class SlowProbesTest(support.TestCase):
         support.wait_until(lambda: "bandwidth did not print its version" in agent.output(), "the log names the plugin")
         support.wait_until(lambda: "timed out, retrying: driver=java" in agent.output(), "the log names the driver")
         self.write("well", "")
-        support.wait_until(lambda: {"plugins.cni.version.bandwidth", "driver.java.version"} <= set(attributes()), "both are found")
+        support.wait_until(lambda: {"plugins.cni.version.bandwidth", "driver.java.version"} <= set(attributes()), "both appear")
 
 
 if __name__ == "__main__":

@@ -130,7 +130,8 @@ void Containers::on_engine_up(Turn& turn) {
   removals_.on_engine_up(turn);
   for (auto& [key, life] : lives_) {
     if (life.stage == Stage::runs && life.epoch.boot.empty()) life.epoch = epoch();  // release 0.3.0 set no epoch label
-    if (life.stage != Stage::adrift) continue;
+    // A container that was recovered before the engine's facts arrived may have outlived the epoch in its label.
+    if (life.stage != Stage::adrift && (life.stage != Stage::runs || !life.epoch.is_over(epoch()))) continue;
     life.due = Instant::never();
     look(turn, life);
   }

@@ -11,6 +11,7 @@
 
 #include "core/client/task/steps/change_script.hpp"
 #include "core/client/task/steps/missing_inputs.hpp"
+#include "core/client/task/steps/template_files.hpp"
 #include "core/client/task/steps/template_inputs.hpp"
 #include "core/client/task/steps/template_memory.hpp"
 #include "core/client/task/steps/template_rendering.hpp"
