@@ -86,12 +86,25 @@ void PromiseWatch::asked(const std::string& target) {
   }
 }
 
-void PromiseWatch::handled(NodeId node, TrueTime, const core::world::Event& event, const core::world::Effects&) {
+void PromiseWatch::handled(NodeId node, TrueTime, const core::world::Event& event,
+                           const core::world::Effects& effects) {
+  constexpr const char* collect = "/v1/system/gc";
   promises_.allow_clock_error(std::chrono::seconds(1) +
                               2 * std::chrono::abs(cluster_.world().clock_reading(node).wall - wall()));
   if (const auto* const request = core::base::get_if<core::world::ApiRequested>(&event);
-      request && request->method != "GET")
-    asked(request->target);
+      request && request->method != "GET") {
+    const bool collects = request->target.starts_with(collect);
+    asked(collects ? collect : request->target);
+    if (collects) collection_.emplace(node, cluster_.world().life(node), request->request);
+  }
+  // Its answer ends the excuse. Other requests expire once the cluster has been calm.
+  for (std::size_t i = 0; collection_ && i < effects.size(); ++i)
+    if (const auto* const answer = core::base::get_if<core::world::ApiAnswered>(&effects[i]);
+        answer && answer->status == 200 &&
+        *collection_ == std::tuple(node, cluster_.world().life(node), answer->request)) {
+      promises_.past().granted({}, collect);
+      collection_.reset();
+    }
   if (core::base::holds_alternative<core::world::Signalled>(event) && cluster_.is_client(node))
     promises_.past().leaving(cluster_.agent(node)->client()->node().id);
 }

@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -64,6 +65,8 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
   std::set<NodeId> used_hosts_;                                // those that have started a task
   std::set<std::pair<std::string, NodeId>> alloc_hosts_;       // the same, by allocation ID
   std::optional<std::pair<NodeId, core::raft::Term>> leader_;  // the leader and its term at the last check
+  // The newest forced garbage collection: the agent, its life, and the request.
+  std::optional<std::tuple<NodeId, std::uint64_t, core::world::RequestId>> collection_;
 };
 
 }  // namespace simulator::checkers
