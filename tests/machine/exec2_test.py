@@ -43,7 +43,7 @@ class Exec2Test(machine.TestCase):
 
     def test_2_tasks_resolve_services_and_are_stopped_at_a_reboot(self):
         modes = ("host", "bridge")
-        self.machine.start(*(Job(mode, "exec2", STAY, task=RESOURCES + '\nkill_timeout = "20s"',
+        self.machine.start(*(Job(mode, "exec2", STAY, task=RESOURCES + '\nkill_timeout = "20s"\nkill_signal = "SIGINT"',
                                  group=f'network {{ mode = "{mode}" }}\n{dns_test.SERVICE}') for mode in modes))
         wait_until(lambda: all("10.1.2.3" in self.machine.notes(mode) for mode in modes), "both tasks resolve the service")
         self.machine.reboot()
