@@ -159,7 +159,8 @@ class Variables(EditCase):
         self.ui.click("Sign out")
         self.ui.click("Discard my drafts")
         self.ui.submit_dialog("Sign out")
-        self.assertEqual((self.ui.text(".dock"), self.items("vault/key")), ("", {"secret": "old"}))
+        self.ui.until("!document.querySelector('.dock')", "the dock is gone")
+        self.assertEqual(self.items("vault/key"), {"secret": "old"})
 
     def test_a_new_variable_as_json(self):
         self.put("taken", a="b")
