@@ -196,10 +196,18 @@ class Placer {
     has_candidates_.emplace(group.name, why.nodes_exhausted > 0);
   }
 
+  /// The allocation that is replaced does not count, also for distinct_property.
+  bool is_blocked_by_own_job(const Missing& missing) {
+    pass_.selector().stop(*missing.previous);
+    const bool is_blocked = is_own_obstacle(pass_, *missing.group);
+    pass_.selector().restore(*missing.previous);
+    return is_blocked;
+  }
+
   /// It goes on until something takes its place, unless it is to leave a drained node and waiting for room cannot help.
   void leave_previous(const Missing& missing, bool has_candidates) {
     const bool migrates = missing.stops_previous_for(StopReason::migration);
-    if (migrates && (!has_candidates || is_own_obstacle(pass_, *missing.group)))
+    if (migrates && (!has_candidates || is_blocked_by_own_job(missing)))
       return pass_.stop({missing.previous, being_migrated});
     if (missing.stop_status == model::ClientStatus::lost || (migrates && pass_.is_disconnected(*missing.previous)))
       pass_.lose_sight_of(*missing.previous);

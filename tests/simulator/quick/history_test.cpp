@@ -84,6 +84,10 @@ TEST(Histories, AFailedSuccessorIsKeptWhileItsPredecessorRuns) {
   expect_to_hold(601520, "failed, unhealthy, replaces", true);
 }
 
+TEST(Histories, ADrainDoesNotWaitForItsOwnPortBesideADistinctProperty) {
+  expect_to_hold(758886231, "drain client-1 within 3600s", true);
+}
+
 TEST(Histories, ASeedIsOneRun) {
   const Played first = play(draw_history(7, max_steps), {}, Telling::everything);
   EXPECT_EQ(first.story, play(draw_history(7, max_steps), {}, Telling::everything).story);
