@@ -43,7 +43,8 @@ ALLOWED = {
     "core/drivers/external": ["core/describe", "core/drivers", "core/model", "core/plugins", "core/wire/plugin", "core/wire/protobuf",
                               "core/world"],
     "core/client": ["core/artifact", "core/cloud", "core/consul", "core/crypto", "core/describe", "core/drivers", "core/hcl", "core/model", "core/parts", "core/plugins", "core/template", "core/vault", "core/wire", "core/world"],
-    "core/adoption": ["core/client", "core/describe", "core/drivers", "core/jobspec", "core/migration", "core/model", "core/world"],
+    "core/adoption": ["core/client", "core/describe", "core/drivers", "core/jobspec", "core/migration", "core/model",
+                      "core/wire/protobuf/varint.hpp", "core/world"],
     "core/api": ["core/acl", "core/consul", "core/crypto", "core/describe", "core/hcl", "core/jobspec", "core/keyring", "core/model", "core/scheduler", "core/server",
                  "core/state", "core/telemetry", "core/wire", "core/world"],
     "core/agent": ["core"],
@@ -58,7 +59,8 @@ ALLOWED = {
 SIMULATOR = {
     "": "scenario tools/commands",
     # The language validates names against these three tables, which include nothing else of the simulator.
-    "scenario": "drive/api/features.hpp drive/generated/mix.hpp rules/coverage/coverage.hpp",
+    "scenario": "drive/api/features.hpp drive/generated/mix.hpp rules/coverage/coverage.hpp scenario/needs",
+    "scenario/needs": "",
     "worlds/cluster": "scenario",
     "rules": "worlds/cluster",
     "rules/api": "rules/violation.hpp",
@@ -97,7 +99,7 @@ SIMULATOR = {
     "tools/commands": "mutants options.hpp report rules rules/coverage run scenario search search/explore search/shards "
                       "tools/debug tools/load tools/records worlds/gossip",
     "tools/rehearse": "drive/faults report report/page rules/jobs rules/watch run scenario search tools/commands worlds/cluster",
-    "tools/try": "report run scenario tools/commands worlds/cluster",
+    "tools/try": "report run scenario scenario/needs tools/commands worlds/cluster",
     "package/released": "property rules rules/jobs search worlds/cluster worlds/leader",
 }
 # Simulated agents have the agent's real settings, and simulated operators type the real commands.

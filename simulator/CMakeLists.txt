@@ -11,9 +11,9 @@ function(simulator_library name)
   target_link_libraries(${name} PRIVATE fmt::fmt)
 endfunction()
 
-simulator_library(simulator_scenario scenario)
+simulator_library(simulator_scenario scenario scenario/needs)
 target_link_libraries(simulator_scenario PUBLIC agent_config core_base io_sim Boost::json
-  PRIVATE agent_cli core_drivers core_jobspec core_scheduler PkgConfig::fyaml)
+  PRIVATE agent_cli core_drivers core_jobspec core_scheduler core_template PkgConfig::fyaml PkgConfig::re2)
 
 simulator_library(simulator_generated drive/generated)
 target_link_libraries(simulator_generated PUBLIC core_state Boost::json PRIVATE core_migration)

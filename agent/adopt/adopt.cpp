@@ -134,15 +134,32 @@ class Adoption {
   }
 
   void check_new_cluster() {
-    auto view = options_.snapshot.empty() ? view_of_cluster(call_.api(), machine_.node_id)
+    auto view = options_.snapshot.empty() ? view_of_cluster(call_.api(), machine_)
                                           : view_in_snapshot(call_, options_.snapshot, machine_.node_id);
     if (!view) return findings_.blockers.push_back(std::move(view.error()));
     cluster_ = std::move(*view);
+    if (cluster_.paused_at > 0) check_pause();
+    if (machine_.is_server && host_.setup.config.server.heartbeat_grace >= std::chrono::hours(1))
+      findings_.warnings.emplace_back(
+          "With this heartbeat_grace, a dead node goes unnoticed for an hour or more. If you raised it and "
+          "failover_heartbeat_ttl for the move, remove both from this server's configuration");
     if (has_client()) adoption::check_cluster(machine_, cluster_, findings_);
     if (options_.first_server)
       check_first_server();
     else if (machine_.is_server)
       check_later_server();
+  }
+
+  void check_pause() {
+    const auto log = inspect_nomad_log(machine_);
+    if (!log)
+      return findings_.warnings.push_back("Cannot tell whether the snapshot is from the latest pause: " + log.error());
+    if (log->was_resumed_after(cluster_.paused_at))
+      (options_.dry_run ? findings_.warnings : findings_.blockers)
+          .push_back(
+              options_.snapshot +
+              " is from an earlier pause, so all later changes would be lost. Start HashiCorp's Nomad again, and "
+              "run \"nomad operator migrate prepare\" with a new file");
   }
 
   // A cluster without the imported state would give the tasks' templates empty answers, and then stop the tasks.

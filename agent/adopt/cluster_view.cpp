@@ -6,6 +6,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include <set>
 
 #include "agent/cli/operator/nomad_archive.hpp"
 #include "core/migration/cloud_needs.hpp"
@@ -47,6 +48,7 @@ std::expected<ClusterView, std::string> view_in_snapshot(cli::Call& call, const 
   const auto read = files ? core::migration::read_nomad_state(*files) : std::unexpected(files.error());
   if (!read) return std::unexpected(fmt::format("Cannot read the snapshot {}: {}", path, read.error()));
   ClusterView out;
+  if (read->state.scheduler_config().pause_eval_broker) out.paused_at = read->state.index();
   const auto node = read->state.node(node_id);
   if (node == nullptr) return out;
   out.knows_node = true;
@@ -68,7 +70,7 @@ std::expected<ClusterView, std::string> view_in_snapshot(cli::Call& call, const 
   return out;
 }
 
-std::expected<ClusterView, std::string> view_of_cluster(cli::Api& api, const std::string& node_id) {
+std::expected<ClusterView, std::string> view_of_cluster(cli::Api& api, const core::adoption::Machine& machine) {
   api.options().patience = cluster_timeout;
   api.options().name_space.clear();
   const auto failed = [&](const std::string& why) {
@@ -79,7 +81,15 @@ std::expected<ClusterView, std::string> view_of_cluster(cli::Api& api, const std
   const auto is_new = is_own(api, Whose::answering_server);
   if (!is_new || !*is_new) return failed(is_new ? "HashiCorp's Nomad answers there" : is_new.error());
   ClusterView out;
+  const std::string& node_id = machine.node_id;
   if (node_id.empty()) return out;
+  // The node's list would silently omit the allocations that the token may not read.
+  std::set<std::string> namespaces;
+  for (const auto& [id, alloc] : machine.nomad.allocs) namespaces.insert(alloc.alloc.namespace_);
+  for (const std::string& name : namespaces)
+    if (const auto list = api.get("/v1/allocations", {{"namespace", name}, {"per_page", "1"}});
+        !list && list.error().status == 403)
+      return std::unexpected(fmt::format("The token lacks read-job in namespace \"{}\". Use a management token", name));
   const auto node = api.get("/v1/node/" + cli::url_escaped(node_id));
   if (!node && node.error().status == 404) return out;
   const auto allocs = node ? api.get("/v1/node/" + cli::url_escaped(node_id) + "/allocations") : node;

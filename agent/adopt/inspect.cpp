@@ -76,6 +76,8 @@ void inspect_allocations(Machine& machine) {
     machine.present.insert(machine.folders.alloc + '/' + folder.filename().string());
   for (const auto& volume : machine.nomad.host_volumes)
     note_if_present(machine, machine.client->volumes.host_volumes_dir + '/' + volume.id);
+  for (const std::filesystem::path& lease : io_real::host::paths_in(core::adoption::old_lease_folder))
+    machine.old_leases[lease.filename()] = io_real::host::read_small_file(lease).value_or("");
   const auto cached = io_real::host::paths_in(cni_cache_folder);
   for (const auto& [id, alloc] : machine.nomad.allocs) {
     for (const std::filesystem::path& file : cached)
@@ -185,6 +187,24 @@ std::expected<core::adoption::OwnState, std::string> inspect_own_state(const Mac
         process.argv.back().starts_with(tasks.string() + '/'))
       out.collectors.push_back(process.id);
   return out;
+}
+
+std::expected<core::adoption::NomadLog, std::string> inspect_nomad_log(const Machine& machine) {
+  const std::string raft =
+      (machine.contents.has_nomad_server ? machine.folders.server() : machine.folders.nomad_server()) + "/raft";
+  std::vector<std::filesystem::path> files = io_real::host::paths_in(raft + "/wal");
+  std::erase_if(files, [](const std::filesystem::path& file) { return file.extension() != ".wal"; });
+  if (path_exists(raft + "/raft.db")) files.emplace_back(raft + "/raft.db");
+  core::adoption::NomadLog log;
+  for (const std::filesystem::path& file : files) {
+    const auto bytes = cli::read_file({}, file);
+    if (!bytes) return std::unexpected(file.string() + ": " + bytes.error());
+    if (file.extension() == ".wal")
+      log.add_segment(*bytes);
+    else if (const auto added = log.add_database(*bytes); !added)
+      return std::unexpected(file.string() + ": " + added.error());
+  }
+  return log;
 }
 
 }  // namespace agent::adopt

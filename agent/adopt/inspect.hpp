@@ -7,6 +7,7 @@
 
 #include "agent/daemon/host_config.hpp"
 #include "core/adoption/machine.hpp"
+#include "core/adoption/nomad_log.hpp"
 #include "core/adoption/undo.hpp"
 #include "io-real/host/system/fd.hpp"
 
@@ -29,5 +30,8 @@ std::expected<core::adoption::Machine, std::string> inspect_machine(const daemon
 void inspect_processes(core::adoption::Machine& machine);
 
 std::expected<core::adoption::OwnState, std::string> inspect_own_state(const core::adoption::Machine& machine);
+
+/// The log is empty if the machine was no server.
+std::expected<core::adoption::NomadLog, std::string> inspect_nomad_log(const core::adoption::Machine& machine);
 
 }  // namespace agent::adopt

@@ -11,6 +11,7 @@
 #include "core/client/volumes/host_plugin.hpp"
 #include "core/drivers/driver.hpp"
 #include "core/migration/cloud_needs.hpp"
+#include "core/migration/releases.hpp"
 
 namespace core::adoption {
 namespace {
@@ -136,10 +137,11 @@ void check_cluster(const Machine& machine, const ClusterView& cluster, Findings&
         fmt::format("The new cluster does not know node {}. Import a snapshot that has it", machine.node_id));
   if (!cluster.secret_id.empty() && cluster.secret_id != machine.secret_id)
     out.blockers.push_back(fmt::format("The new cluster knows node {} by another secret", machine.node_id));
-  if (!cluster.nomad_version.empty() &&
-      (!client::is_version_from(cluster.nomad_version, "1.9") || client::is_version_from(cluster.nomad_version, "2.1")))
-    out.blockers.push_back(
-        fmt::format("This client runs Nomad {}, and only 1.9 to 2.0 can be adopted", cluster.nomad_version));
+  if (std::string why = migration::refusal_of_release(cluster.nomad_version);
+      !cluster.nomad_version.empty() && !why.empty())
+    out.blockers.push_back(std::move(why));
+  if (std::string why = migration::warning_of_release(cluster.nomad_version); !why.empty())
+    out.warnings.push_back(std::move(why));
   check_cloud_setting(machine, cluster.cloud, out);
   if (cluster.may_schedule)
     out.warnings.emplace_back(

@@ -55,8 +55,9 @@ struct Machine {
   bool has_rebooted = false;  // since Nomad last ran
   std::uint64_t free_bytes = 0;
   std::vector<Process> processes;
-  std::set<std::string> present;                 // those of Nomad's directories and namespaces that exist
-  std::map<std::string, std::string> cni_cache;  // by allocation: what libcni has noted about its network
+  std::set<std::string> present;                  // those of Nomad's directories and namespaces that exist
+  std::map<std::string, std::string> cni_cache;   // by allocation: what libcni has noted about its network
+  std::map<std::string, std::string> old_leases;  // the files in `old_lease_folder`, by address
   std::map<world::TaskKey, std::string> vault_tokens;
   /// The tasks that have exited under an executor since Nomad stopped. The error is why the executor did not tell how.
   std::map<world::TaskKey, std::expected<Exit, std::string>> exits;
@@ -75,8 +76,9 @@ struct ClusterView {
   std::string secret_id;  // empty if it is not shown
   std::string nomad_version;
   std::map<std::string, Alloc> allocs;
-  bool may_schedule = false;  // the snapshot shows that the old cluster was not paused
-  std::string cloud{};        // that the node's attributes come from
+  bool may_schedule = false;    // the snapshot shows that the old cluster was not paused
+  std::string cloud{};          // that the node's attributes come from
+  std::uint64_t paused_at = 0;  // the index of a snapshot of a paused cluster
 };
 
 }  // namespace core::adoption

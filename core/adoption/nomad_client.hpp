@@ -1,4 +1,4 @@
-// Reads `state.db`, in which a client of HashiCorp's Nomad 1.9 to 2.0 keeps its allocations and tasks.
+// Reads `state.db`, in which a client of HashiCorp's Nomad 1.9 to 2.1 keeps its allocations and tasks.
 #pragma once
 
 #include <cstdint>

@@ -52,6 +52,8 @@ void plan_server(const Machine& machine, bool seeds, std::vector<Step>& out) {
 void plan_records(const Machine& machine, const ClusterView& cluster, std::vector<Step>& out) {
   for (WriteFile& file : record_files(machine, cluster)) out.emplace_back(std::move(file));
   for (const auto& [id, alloc] : machine.nomad.allocs)
+    for (WriteFile& lease : moved_leases(machine, alloc)) out.emplace_back(std::move(lease));
+  for (const auto& [id, alloc] : machine.nomad.allocs)
     if (const auto network = network_of(machine, alloc); network && network->path.ends_with("/netns/" + id))
       out.emplace_back(OwnNamespace{id});
   for_each_task(machine, [&](const NomadAlloc& alloc, const model::Task& task, const world::TaskKey& key) {

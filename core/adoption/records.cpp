@@ -16,6 +16,7 @@
 #include "core/client/task/steps/artifacts.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/describe/json.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/drivers/driver.hpp"
 #include "core/migration/msgpack_tree.hpp"
 
@@ -162,6 +163,18 @@ model::Allocation removed_alloc(const Machine& machine, const std::string& id, c
   return out;
 }
 
+constexpr const char* lease_folder = "/var/run/cni";
+
+// Makes the plugins release the moved lease when the allocation ends.
+std::string with_our_lease_folder(const std::string& config) {
+  boost::json::value tree = describe::parse_or_null(config);
+  if (describe::LooseJson(tree, "plugins").items().empty()) return config;
+  for (boost::json::value& plugin : tree.at("plugins").get_array())
+    if (describe::LooseJson(plugin, "ipam").value().is_object())
+      plugin.at("ipam").get_object()["dataDir"] = lease_folder;
+  return boost::json::serialize(tree);
+}
+
 }  // namespace
 
 bool is_container(const model::Task& task) {
@@ -196,6 +209,7 @@ std::optional<client::StoredNetwork> network_of(const Machine& machine, const No
     out.config = wanted->mode == "bridge" ? unchecked_bridge(machine.client->bridge) : "";
     out.result = result_of(*status, out.path);
   }
+  if (!moved_leases(machine, alloc).empty()) out.config = with_our_lease_folder(out.config);
   // With a transparent proxy, Nomad has replaced the plugins' name servers.
   if (status && status->dns && status->dns->servers.size() == 1)
     out.result = client::with_name_server(out.result, status->dns->servers.front());
@@ -256,6 +270,14 @@ std::vector<std::string> own_files(const Folders& folders, const std::vector<std
   std::vector<std::string> out;
   out.reserve(files.size());
   for (WriteFile& file : files) out.push_back(std::move(file.path));
+  return out;
+}
+
+std::vector<WriteFile> moved_leases(const Machine& machine, const NomadAlloc& alloc) {
+  std::vector<WriteFile> out;
+  for (const auto& [address, holder] : machine.old_leases)
+    if (holder.starts_with(alloc.alloc.id) && !alloc.has_ended())
+      out.push_back({fmt::format("{}/nomad/{}", lease_folder, address), holder});
   return out;
 }
 

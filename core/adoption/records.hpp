@@ -32,4 +32,9 @@ std::vector<std::string> alloc_ids_in(const world::DirectoryRead& records);
 /// Returns the paths of the files that our client keeps beside Nomad's, apart from the IDs.
 std::vector<std::string> own_files(const Folders& folders, const std::vector<std::string>& alloc_ids);
 
+/// Nomad 1.9.0 to 1.9.3 keep the address leases of `bridge` mode in this folder, one file for each address.
+inline constexpr const char* old_lease_folder = "/var/lib/cni/networks/nomad/";
+/// Returns the allocation's leases from there, as files in the folder that our agent uses.
+std::vector<WriteFile> moved_leases(const Machine& machine, const NomadAlloc& alloc);
+
 }  // namespace core::adoption

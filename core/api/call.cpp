@@ -60,7 +60,9 @@ const AclSettings& View::acl() const {
   return off;
 }
 
-bool Call::may_see(std::string_view in) const { return may(shows, in) || (sees_own_namespace && in == namespace_()); }
+bool Call::may_see(std::string_view in) const {
+  return may(shows, in) || (sees_own_namespace && (identity.workload || in == namespace_()));
+}
 
 bool Call::is_listed(std::string_view in) const {
   const std::string wanted = namespace_();

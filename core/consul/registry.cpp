@@ -25,6 +25,31 @@ std::optional<json::object> object_of(const world::HttpAnswered& answer) {
   return std::move(value.get_object());
 }
 
+// Returns the worst status of the service's checks of this name, or "".
+std::string status_of_check(const json::object& checks, const std::string& service_id, const std::string& name) {
+  std::string out;
+  for (const auto& entry : checks) {
+    const describe::LooseJson check(entry.value());
+    if (check["ServiceID"].text() != service_id || check["Name"].text() != name) continue;
+    if (out.empty() || out == "passing" || check["Status"].text() == "critical") out = check["Status"].text();
+  }
+  return out;
+}
+
+// HashiCorp's Nomad has registered this service. Our checks have other IDs, so they would begin as critical.
+Registration with_known_statuses(Registration service, const json::object& checks) {
+  for (Check& check : service.checks)
+    if (std::string status = status_of_check(checks, service.id, check.name); !status.empty())
+      check.status = std::move(status);
+  if (describe::LooseJson(service.sidecar, "Checks").items().empty()) return service;
+  for (json::value& check : service.sidecar.at("Checks").get_array()) {
+    const std::string status =
+        status_of_check(checks, service.id + std::string(sidecar_suffix), text_in(check.as_object(), "Name"));
+    if (!status.empty()) check.as_object()["Status"] = status;
+  }
+  return service;
+}
+
 }  // namespace
 
 bool Registry::want(const std::string& owner, std::vector<Registration> services) {
@@ -143,7 +168,9 @@ Registry::Answer Registry::compare(Connection& connection, world::Effects& effec
       wanted.edited = false;
       continue;
     }
-    changes_.push_back({id, "/v1/agent/service/register?replace-existing-checks=true", body_of(wanted.service), true,
+    const bool is_adopted = !there.empty() && !object_in(there, "Meta").contains(mark_key);
+    changes_.push_back({id, "/v1/agent/service/register?replace-existing-checks=true",
+                        body_of(is_adopted ? with_known_statuses(wanted.service, *checks_) : wanted.service), true,
                         wanted.service.secret});
   }
   for (const auto& [key, service] : *services_) {

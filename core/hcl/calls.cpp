@@ -85,6 +85,16 @@ std::optional<Type> object_type(const Call& call, const Expression& expression, 
     auto type = read_type(optional ? *wrapped->arguments[0] : *field.value, out);
     if (!type) return std::nullopt;
     if (optional) made.optional.insert(*name);
+    if (optional && wrapped->arguments.size() > 1) {
+      const auto written = evaluate(*wrapped->arguments[1], EvalContext{}, out);
+      if (!written) return std::nullopt;
+      auto value = convert(*written, *type);
+      if (!value) {
+        report_error(out, wrapped->arguments[1]->range, "Invalid default value for optional attribute", value.error());
+        return std::nullopt;
+      }
+      made.defaults.insert_or_assign(*name, std::move(*value));
+    }
     made.attributes.insert_or_assign(*name, std::move(*type));
   }
   return made;

@@ -52,6 +52,10 @@ Converted convert_object(const Value& value, const Type& type) {
   Value::Object out;
   for (const auto& [name, wanted] : type.attributes) {
     const auto found = value.as_object().find(name);
+    if (type.defaults.contains(name) && (found == value.as_object().end() || found->second.is_null())) {
+      out.emplace(name, type.defaults.at(name));
+      continue;
+    }
     if (found == value.as_object().end()) {
       if (!type.optional.contains(name)) return std::unexpected(fmt::format("attribute \"{}\" is required", name));
       out.emplace(name, Value());

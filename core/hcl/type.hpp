@@ -15,9 +15,10 @@ namespace core::hcl {
 struct Type {
   enum class Kind { any, string, number, boolean, list, set, map, object, tuple };
   Kind kind = Kind::any;
-  std::vector<Type> elements;              // the element type of list, set and map; each item's of a tuple
-  std::map<std::string, Type> attributes;  // of an object
-  std::set<std::string> optional;          // the attributes that may be missing
+  std::vector<Type> elements;               // the element type of list, set and map; each item's of a tuple
+  std::map<std::string, Type> attributes;   // of an object
+  std::set<std::string> optional;           // the attributes that may be missing
+  std::map<std::string, Value> defaults{};  // for optional attributes that are missing or null
 };
 
 /// The exact type of a value as written: a list is a tuple of its items' types.

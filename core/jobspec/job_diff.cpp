@@ -141,16 +141,27 @@ Flat map_texts(const Type& type, const void* at) {
   return out;
 }
 
+// Pads each list index with zeros, so that args[2] sorts before args[10].
+std::string with_padded_indexes(std::string name) {
+  constexpr std::size_t width = 10;
+  for (std::size_t open = name.find('['); open != std::string::npos; open = name.find('[', open + 1)) {
+    const std::size_t end = name.find_first_not_of("0123456789", open + 1);
+    if (end != std::string::npos && name[end] == ']' && end - open < width)
+      name.insert(open + 1, width - (end - open), '0');
+  }
+  return name;
+}
+
 std::vector<FieldDiff> field_diffs(const Flat& before, const Flat& after, bool contextual) {
-  std::set<std::string> names;
-  for (const auto& [name, text] : before) names.insert(name);
-  for (const auto& [name, text] : after) names.insert(name);
+  std::set<std::pair<std::string, std::string>> names;
+  for (const Flat* const side : {&before, &after})
+    for (const auto& [name, text] : *side) names.emplace(with_padded_indexes(name), name);
   std::vector<FieldDiff> out;
   const auto text_in = [](const Flat& flat, const std::string& name) {
     const auto found = flat.find(name);
     return found == flat.end() ? std::string() : found->second;
   };
-  for (const std::string& name : names) {
+  for (const auto& [order, name] : names) {
     FieldDiff diff{.name = name, .old = text_in(before, name), .new_ = text_in(after, name)};
     if (diff.old == diff.new_ && !contextual) continue;
     diff.type = diff.old == diff.new_ ? none : diff.old.empty() ? added : diff.new_.empty() ? deleted : edited;

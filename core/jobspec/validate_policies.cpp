@@ -15,7 +15,7 @@ namespace {
 using describe::duration_text;
 
 constexpr Duration least_restart_interval = 5s;
-constexpr Duration least_reschedule_delay = 5s;
+constexpr Duration least_reschedule_delay = 1s;
 constexpr Duration least_reschedule_interval = 15s;
 
 // Nothing when the product is longer than any duration.

@@ -3,12 +3,13 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <iterator>
 
 #include "core/hcl/body.hpp"
 #include "core/jobspec/checks.hpp"
 #include "core/jobspec/support.hpp"
+#include "core/jobspec/traits.hpp"
 #include "core/model/volume_use.hpp"
-#include "core/template/template.hpp"
 
 namespace core::jobspec::checks {
 namespace {
@@ -117,17 +118,6 @@ void warn_of_secret_engines(const model::TaskGroup& group, Errors& out) {
     }
 }
 
-// Warns at job submission about unsupported template functions. Otherwise the error would appear only when the task
-// starts.
-void warn_of_template_functions(const model::TaskGroup& group, Errors& out) {
-  for (const model::Task& task : group.tasks)
-    for (const model::Template& one : task.templates)
-      if (const auto names = templates::lacking_functions(one.embedded_tmpl, one.left_delim, one.right_delim);
-          !names.empty())
-        out.push_back(fmt::format("Template \"{}\" of task \"{}\" in group \"{}\" calls unsupported functions: {}",
-                                  one.dest_path, task.name, group.name, fmt::join(names, ", ")));
-}
-
 // Warns about the settings of named identities. The default identity is skipped, because it is used only with Nomad
 // itself.
 void warn_of_identities(const model::TaskGroup& group, Errors& out) {
@@ -165,12 +155,21 @@ void warnings(const model::Job& job, Errors& out) {
     if (!group.tasks.empty() &&
         std::ranges::all_of(group.tasks, [](const auto& task) { return task.lifecycle && task.lifecycle->sidecar; }))
       out.push_back(fmt::format("Group \"{}\" has no main task, so its sidecars are stopped at once", group.name));
+    else if (!group.tasks.empty() && !has_main_task(group))
+      out.push_back(fmt::format("Group \"{}\" has no main task, so it ends after its lifecycle tasks", group.name));
     warn_of_devices(group, out);
     warn_of_count(job, group, out);
     warn_of_deprecated(group, out);
     warn_of_driver(group, out);
     warn_of_secret_engines(group, out);
-    warn_of_template_functions(group, out);
+    std::ranges::move(unsupported_templates(group), std::back_inserter(out));
+    std::ranges::move(shared_writes(job, group), std::back_inserter(out));
+    if (const auto& policy = group.reschedule_policy;
+        policy && policy->unlimited && policy->delay < std::chrono::seconds(5))
+      out.push_back(
+          fmt::format("Group \"{}\" is rescheduled without a limit after less than 5s, so a failing task can overload "
+                      "the schedulers",
+                      group.name));
     warn_of_identities(group, out);
     service_warnings(group, out);
   }

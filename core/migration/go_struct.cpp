@@ -13,6 +13,7 @@
 
 #include "core/base/check.hpp"
 #include "core/describe/scalar.hpp"
+#include "core/migration/releases.hpp"
 
 namespace core::migration {
 namespace {
@@ -88,13 +89,6 @@ void make_config_numbers_floats(json::value& tree) {
   for_each_child(tree, make_config_numbers_floats);
 }
 
-bool is_empty(const json::value& tree) {
-  if (const auto* const members = tree.if_object())
-    return std::ranges::all_of(*members, [](const auto& member) { return is_empty(member.value()); });
-  return tree.is_null() || tree == json::value(false) || tree == json::value(0) || tree == json::value("") ||
-         (tree.is_array() && tree.get_array().empty());
-}
-
 // Returns the heap size of a copy of a string or free-form value.
 std::size_t heap_bytes_of(const json::value& tree) {
   std::size_t out = tree.is_string() ? tree.get_string().size() : 0;
@@ -146,7 +140,8 @@ class GoReader {
       const std::string_view key = member.key();
       const auto field = std::ranges::find(type.fields, key, &describe::Field::json_name);
       if (field == type.fields.end()) {
-        if (!is_empty(member.value())) reading_.unknown.insert(fmt::format("{}.{}", type.name, key.substr(0, 64)));
+        if (migration::is_set(member.value()) && !is_dispensable_field(type.name, key))
+          reading_.unknown.insert(fmt::format("{}.{}", type.name, key.substr(0, 64)));
       } else if (!read(field->type(), member.value(), field->in(at))) {
         path = path.empty() ? std::string(key) : fmt::format("{}.{}", key, path);
         return false;

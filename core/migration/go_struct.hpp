@@ -18,7 +18,7 @@ namespace core::migration {
 /// State shared by all reads of one archive.
 struct GoReading {
   std::size_t memory_left = 0;      // budget for decoded values; one input byte can expand to a large struct
-  std::set<std::string> unknown{};  // "Type.Field" for each non-empty field that our model lacks
+  std::set<std::string> unknown{};  // "Type.Field" for each set field that our model lacks and that is not dispensable
 
   /// Returns false if fewer than `bytes` remain.
   bool spend(std::size_t bytes) {

@@ -36,7 +36,7 @@ struct PausedDeployment {
 struct HandedOver {
   state::State state;
   std::vector<WaitingJob> waiting;
-  std::vector<std::string> left_behind;  // formatted as "object: reason"
+  std::vector<std::string> left_behind;  // formatted as "object: reason"; in an import, only locks
   // The rest is set only by an import.
   bool was_paused = false;  // the old cluster processed no evaluations when it was saved
   std::vector<PausedDeployment> paused_deployments{};

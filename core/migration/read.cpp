@@ -33,10 +33,6 @@ constexpr std::size_t memory_a_first_byte = 12;
 constexpr std::size_t first_bytes = std::size_t{8} << 20;
 constexpr std::size_t min_memory = std::size_t{1} << 20;
 constexpr std::uint64_t highest_index = std::uint64_t{1} << 52;
-// These fields are not reported as lost, because Nomad derives them from other fields or no longer uses them.
-constexpr std::array<std::string_view, 5> derived_fields{"ClientAssertion.ClientSecret", ".Hash", ".RulesJSON",
-                                                         "Service.Namespace", ".Allocations"};
-
 state::Ref<model::Job> imported(const model::Job& stored) {
   model::Job job = jobspec::in_own_form(stored);
   job.consul_token.clear();
@@ -77,7 +73,7 @@ class StateReader {
   Read take(std::uint64_t type, json::value& tree) {
     if (type > last_open_record) return {};
     const RecordKind* const kind = kind_of_type(type == root_key_meta_record ? std::uint64_t{root_key_record} : type);
-    if (kind == nullptr) return std::unexpected(fmt::format("Nomad 1.9 to 2.0 have no records of type {}", type));
+    if (kind == nullptr) return std::unexpected(fmt::format("this program does not know records of type {}", type));
     if (type == index_record) take_index(tree);
     if (type == cluster_record) head_.cluster_id = string_of(tree, "ClusterID");
     if (type == service_record) return take_service(tree);
@@ -118,7 +114,7 @@ class StateReader {
       instance.while_pending = alloc->client_status == model::ClientStatus::pending;
     const state::AllocRecord with_services{std::move(alloc), record.job};
     if (const std::string why = server::refusal_of_rows(state::PutRows{{{with_services}}, {}}); !why.empty())
-      out_.left_behind.push_back(base::valid_utf8(fmt::format("Services of allocation {}: {}", found.key(), why)));
+      lose({"records", fmt::format("Services of allocation {}: {}", found.key(), why), "ServiceRegistration"});
     else
       record = with_services;
   }
@@ -134,17 +130,17 @@ class StateReader {
     if (Read read = read_go(holder, tree, at, reading_); !read) return read;
     if (auto* const alloc = base::get_if<state::AllocRecord>(&entry.record)) alloc->job = *job;
     const std::size_t notes_before = out_.left_behind.size();
-    if (!kind.is_history) note_unknown_fields(title);
+    note_unknown_fields(kind, title, tree);
     if (Read read = rewrap_key(entry.record, tree); !read) return read;
     std::string why_not = complete(entry.record, tree);
     if (why_not.empty()) why_not = server::refusal_of_rows(state::PutRows{{entry}, {}});
     if (why_not.empty())
       records_.push_back(std::move(entry.record));
     else
-      out_.left_behind.push_back(title + ": " + why_not);
+      lose({kind.type == root_key_record ? "keys" : "records", title + ": " + why_not, std::string(kind.name)});
     std::size_t kept = sizeof(state::Record);
     for (std::size_t i = notes_before; i < out_.left_behind.size(); ++i)
-      kept += sizeof(std::string) + out_.left_behind[i].size();
+      kept += sizeof(std::string) + sizeof(Loss) + 3 * out_.left_behind[i].size();
     return reading_.spend(kept) ? Read() : std::unexpected(too_much_memory);
   }
 
@@ -169,10 +165,22 @@ class StateReader {
     return job_numbers_[key] = ++embedded_jobs_;
   }
 
-  void note_unknown_fields(const std::string& title) {
-    for (const std::string& field : reading_.unknown)
-      if (std::ranges::none_of(derived_fields, [&](std::string_view derived) { return field.ends_with(derived); }))
-        out_.left_behind.push_back(fmt::format("{}: its field {} does not exist here", title, base::valid_utf8(field)));
+  void lose(Loss loss) {
+    loss.text = base::valid_utf8(loss.text);
+    out_.left_behind.push_back(loss.text);
+    out_.losses.push_back(std::move(loss));
+  }
+
+  void note_unknown_fields(const RecordKind& kind, const std::string& title, const json::value& tree) {
+    constexpr std::size_t max_name_bytes = 256;
+    for (const std::string& field : reading_.unknown) {
+      if (!told_fields_.insert(field).second && kind.is_history) continue;
+      const auto name = [&](std::string_view key) {
+        return std::string(kind.name == "Job" ? string_of(tree, key).substr(0, max_name_bytes) : "");
+      };
+      lose({"fields", fmt::format("{}: its field {} does not exist here", title, field), std::string(kind.name),
+            name("Namespace"), name("ID")});
+    }
   }
 
   // Converts a root key that a configured provider wraps.
@@ -227,10 +235,12 @@ class StateReader {
       record.variable = std::move(variable);
       return true;
     }
-    out_.left_behind.push_back(base::valid_utf8(
-        fmt::format("Variables {}/{}: {}", variable->namespace_, variable->path,
-                    key != nullptr && !items ? "the encrypted data is corrupt"
-                                             : "its root key or the active root key cannot be imported")));
+    const bool is_corrupt = key != nullptr && !items;
+    lose({is_corrupt ? "records" : "keys",
+          fmt::format(
+              "Variables {}/{}: {}", variable->namespace_, variable->path,
+              is_corrupt ? "the encrypted data is corrupt" : "its root key or the active root key cannot be imported"),
+          "Variables"});
     return false;
   }
 
@@ -239,7 +249,9 @@ class StateReader {
       const RecordKind* const kind = kind_of_type(type);
       tally.name = kind != nullptr ? std::string(kind->name) : fmt::format("Enterprise type {}", type);
       const std::string_view loss = kind != nullptr ? kind->loss : "only Nomad Enterprise has such records";
-      if (!loss.empty()) out_.left_behind.push_back(fmt::format("{} ({}): {}", tally.name, tally.count, loss));
+      if (!loss.empty())
+        lose({kind != nullptr ? "derived-tokens" : "enterprise",
+              fmt::format("{} ({}): {}", tally.name, tally.count, loss), tally.name});
       out_.tallies.push_back(tally);
     }
   }
@@ -277,6 +289,7 @@ class StateReader {
   std::uint64_t embedded_jobs_ = 0;
   std::map<std::string, std::vector<model::ServiceInstance>> services_;  // by allocation ID
   std::map<std::uint64_t, Tally> tallies_;
+  std::set<std::string> told_fields_;
   NomadState out_;
 };
 

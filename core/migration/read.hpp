@@ -1,4 +1,4 @@
-// Reads the state from a snapshot archive written by HashiCorp's Nomad 1.9 to 2.0.
+// Reads the state from a snapshot archive written by HashiCorp's Nomad 1.9 to 2.1.
 //
 //   auto files = server::unpack_files(bytes);
 //   if (files && files->is_of_nomad) auto read = read_nomad_state(*files);
@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/migration/key_service.hpp"
+#include "core/migration/losses.hpp"
 #include "core/server/archive/archive_files.hpp"
 #include "core/state/state.hpp"
 
@@ -29,6 +30,7 @@ struct NomadState {
   /// The objects that were not imported, formatted as "object: reason".
   std::vector<std::string> left_behind;
   std::vector<Tally> tallies;  // record counts by Nomad's type name, ordered by type byte
+  std::vector<Loss> losses{};  // `left_behind` with its details
 };
 
 /// Decodes the archive's state. An error names the record that failed. Memory use is limited to a multiple of the size

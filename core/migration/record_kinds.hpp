@@ -31,7 +31,7 @@ struct RecordKind {
   std::string_view name;      // as Nomad's `operator snapshot inspect` prints it
   std::string_view table{};   // the Nomad table whose index an export sets
   std::string_view record{};  // the name of our record type; empty if the data is derived or not needed
-  bool is_history = false;    // if true, unknown fields are dropped without a report
+  bool is_history = false;    // if true, an unknown field is reported only once for all such records
   void (*to_ours)(boost::json::object&){};
   void (*to_nomad)(boost::json::object&){};
   std::string_view loss{};  // the consequence of dropping such records

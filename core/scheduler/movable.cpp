@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "core/describe/loose_json.hpp"
+#include "core/model/kept_data.hpp"
 #include "core/model/serving.hpp"
 #include "core/scheduler/balance.hpp"
 #include "core/scheduler/device_requests.hpp"
@@ -13,19 +15,6 @@
 
 namespace core::scheduler {
 namespace {
-
-// A block that appears once may be written without a list.
-std::span<const boost::json::value> config_values(const boost::json::value& config, std::string_view key) {
-  const boost::json::value* const found = config.is_object() ? config.get_object().if_contains(key) : nullptr;
-  if (found == nullptr || found->is_null()) return {};
-  if (!found->is_array()) return {found, 1};
-  return {found->get_array().data(), found->get_array().size()};
-}
-
-std::string_view config_text(const boost::json::value& config, std::string_view key) {
-  const auto values = config_values(config, key);
-  return values.size() == 1 && values[0].is_string() ? std::string_view(values[0].get_string()) : "";
-}
 
 // Whether the path is certainly in the allocation directory, which a replacement creates again.
 bool is_ephemeral_path(std::string_view path) {
@@ -57,19 +46,12 @@ std::string_view change_under_way(const state::State& state, const model::Job& j
 }  // namespace
 
 bool mounts_host_data(const model::Task& task) {
-  const auto is_ephemeral_volume = [](const boost::json::value& volume) {
-    return volume.is_string() && is_ephemeral_path(volume.get_string());
+  const auto is_ephemeral = [](const model::ConfigMount& mount) {
+    return !mount.is_volume && is_ephemeral_path(mount.source);
   };
-  const auto is_ephemeral_mount = [](const boost::json::value& mount) {
-    const std::string_view type = config_text(mount, "type");
-    return type == "tmpfs" || (type == "bind" && is_ephemeral_path(config_text(mount, "source")));
-  };
-  const std::string_view disk_image = config_text(task.config, "image_path");
-  return !std::ranges::all_of(config_values(task.config, "volumes"), is_ephemeral_volume) ||
-         !std::ranges::all_of(config_values(task.config, "mount"), is_ephemeral_mount) ||
-         !std::ranges::all_of(config_values(task.config, "mounts"), is_ephemeral_mount) ||
-         !config_text(task.config, "volume_driver").empty() || !config_values(task.config, "devices").empty() ||
-         (!disk_image.empty() && !is_ephemeral_path(disk_image));
+  const describe::LooseJson config(task.config);
+  return !std::ranges::all_of(model::mounts_of(task), is_ephemeral) || !config["volume_driver"].text().empty() ||
+         !config["devices"].items().empty() || config["devices"].value().is_object();
 }
 
 std::string reason_to_stay(const state::State& state, const model::Job& job, const model::TaskGroup& group) {

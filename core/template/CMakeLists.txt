@@ -8,10 +8,10 @@ target_sources(core_template
     functions/go.cpp functions/parsers.cpp functions/services.cpp functions/sources.cpp functions/sprig.cpp functions/sprig_cases.cpp
     functions/sprig_lists.cpp functions/sprig_maps.cpp functions/sprig_numbers.cpp functions/sprig_texts.cpp
     functions/sprig_certificates.cpp functions/sprig_dates.cpp functions/sprig_secrets.cpp functions/sprig_urls.cpp
-    functions/sprig_versions.cpp functions/sprig_values.cpp functions/text.cpp sockaddr/address_template.cpp sockaddr/interfaces.cpp
+    functions/sprig_versions.cpp functions/sprig_values.cpp functions/text.cpp sockaddr/address_template.cpp sockaddr/interfaces.cpp reads.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES base64.hpp certificate.hpp consul_records.hpp
     record_builder.hpp vault_records.hpp containers.hpp digest.hpp elements.hpp env_file.hpp evaluator.hpp
-    function.hpp functions/sprig.hpp go_time.hpp go_values.hpp json.hpp lexer.hpp literal.hpp parser.hpp print.hpp records.hpp regex.hpp
+    function.hpp functions/sprig.hpp go_time.hpp go_values.hpp json.hpp lexer.hpp literal.hpp parser.hpp print.hpp reads.hpp records.hpp regex.hpp
     sockaddr/address_template.hpp sockaddr/interfaces.hpp source.hpp template.hpp text.hpp toml.hpp tree.hpp unicode.hpp value.hpp yaml.hpp)
 target_link_libraries(core_template PUBLIC core_base Boost::json
   PRIVATE core_crypto core_describe fmt::fmt PkgConfig::fyaml PkgConfig::re2 OpenSSL::Crypto crypt)

@@ -122,6 +122,19 @@ class AddressTest(support.TestCase):
         self.assertEqual((report["Verdict"], report["Cluster"], report["EndedLaunches"]), ("runs", [], 1))
         self.assertIn("Jobs checked: 3 (runs: 3, differs: 0, blocked: 0)", check(self.nomad.address)[1])
 
+    def test_what_only_older_or_newer_releases_do(self):
+        self.nomad.answers["/v1/agent/members"]["Members"][0]["Tags"]["build"] = "1.9.7"
+        self.nomad.answers["/v1/nodes"].append({"Name": "elm"})
+        self.nomad.jobs = [stored("app", task={"Templates": [{"DestPath": "a", "EmbeddedTmpl": '{{ nomadService "db" }}'}]})]
+        self.serve()
+        self.assertEqual(findings(self.report(2)["Cluster"]), [("blocked", "services")])
+        self.nomad.answers["/v1/agent/self"]["config"]["Server"]["HeartbeatGrace"] = 86400 * 10**9
+        self.report(0)
+        self.nomad.answers["/v1/node/pools"][0]["LaterQueue"] = {"Fifo": {}}
+        self.assertIn("LaterQueue", self.report(3)["Cluster"][0]["Message"])
+        self.nomad.jobs = [stored("app", task={"Vault": {"Policies": ["tasks"]}})]
+        self.assertIn(("blocked", "vault"), findings(self.report(2)["Jobs"][0]["Findings"]))
+
     def test_a_job_with_an_external_driver_runs(self):
         self.nomad.jobs = [stored("box", task={"Driver": "lxc", "Config": {"template": "busybox"}})]
         self.serve()
@@ -252,7 +265,7 @@ class ArchiveTest(support.TestCase):
         code, output, errors = check("-json", str(ARCHIVE))
         self.assertEqual(code, 3, output + errors)
         left = json.loads(support.run(["operator", "snapshot", "inspect", "-json", str(ARCHIVE)])[1])["LeftBehind"]
-        self.assertEqual([one["Message"] for one in json.loads(output)["Cluster"] if one["Kind"] == "import"],
+        self.assertEqual([one["Message"].split(". ")[0] for one in json.loads(output)["Cluster"] if one["Kind"] == "import"],
                          [f"Cannot be imported: {one}" for one in sorted(left)])
         verdicts = {job["ID"]: job["Verdict"] for job in json.loads(output)["Jobs"]}
         self.assertLessEqual({one.name.split(".")[0] for one in (ARCHIVE.parent / "jobs").iterdir()}, set(verdicts))

@@ -28,7 +28,7 @@ class OldNomad(http.server.ThreadingHTTPServer):
         self.lists = {"/v1/jobs": saved["Jobs"], "/v1/nodes": saved["Nodes"], "/v1/allocations": saved["Allocs"],
                       "/v1/operator/raft/configuration": {"Servers": [{"ID": "1", "Voter": False}]},
                       "/v1/agent/members": {"ServerRegion": "global", "Members": [
-                          {"Name": "one.global", "Status": "alive", "Tags": {"region": "global", "id": "1"}}]}}
+                          {"Name": "one.global", "Status": "alive", "Tags": {"region": "global", "id": "1", "build": "2.0.5"}}]}}
 
     def job(self, name: str) -> Any:
         return next(job for job in self.lists["/v1/jobs"] if job["ID"] == name)
@@ -131,6 +131,17 @@ class MigrateStatusTest(support.TestCase):
         self.assertEqual((self.old.config["PauseEvalBroker"], self.old.config["RejectJobRegistration"]), (False, False))
         self.assertEqual([job["ID"] for job in self.old.lists["/v1/jobs"] if job["ParentID"] == "report"],
                          ["report/periodic-1798332513"])
+
+    def test_prepare_pauses_nothing_that_is_blocked(self) -> None:
+        file = os.path.join(self.folder, "nomad.snap")
+        tags = self.old.lists["/v1/agent/members"]["Members"][0]["Tags"]
+        tags["build"] = "2.1.1"
+        self.assertIn("has not been tested", self.migrate("prepare", "-dry-run", self.old.address, file, code=3))
+        tags["build"] = "1.7.7"
+        self.assertIn("Upgrade it", self.migrate("prepare", self.old.address, file, code=1))
+        self.assertFalse(self.old.config["PauseEvalBroker"] or os.path.exists(file))
+        self.migrate("prepare", "-force", self.old.address, file)
+        self.assertTrue(self.old.config["PauseEvalBroker"] and os.path.exists(file))
 
     def test_snapshot_save_works_with_hashicorps_servers(self) -> None:
         file = os.path.join(self.folder, "nomad.snap")

@@ -64,8 +64,9 @@ class Effects(Rehearsing):
         self.assertEqual([groups["web"][key] for key in ("Before", "Lowest", "After", "Restarted")], [2, 0, 2, 2])
         self.assertEqual([groups["rolls"][key] for key in ("Lowest", "Restarted")], [1, 2])
         self.assertEqual(set(groups), {"cache", "web", "rolls"})
-        self.rehearse(0, "-drain", "b.example.com", "-expect", "rolls >= 1", "-expect", "reader >= 1",
-                      "-expect", "recovered within 2m")
+        self.rehearse(0, "-drain", "b.example.com", "-expect", "reader >= 1", "-expect", "recovered")
+        self.assertIn("may fail while cache.work has no instance",
+                      self.rehearse(4, "-drain", "b.example.com", "-expect", "rolls >= 1"))
         self.assertIn("b.example.com dies, cache.work moves to a, rolls.work restarts in turns", self.chains(outcome))
 
         step = "{at: 5s, operator: var put -force nomad/jobs/reader colour=red}"

@@ -268,9 +268,9 @@ class Advice(Simulation):
     def test_the_advice_works(self):
         text = job(group='volume "data" {\ntype = "host"\nsource = "data"\n}\nnetwork {\nport "a" { host_network = "lan" }\n}',
                    config='image = "a"\nprivileged = true\nvolumes = ["/srv:/srv"]')
-        settings = {"host_volume": {"data": {"path": "/srv/data"}}, "host_network": {"lan": {"cidr": "10.0.0.0/8"}},
+        settings = {"host_volume": {"data": {"path": "/srv/data"}}, "host_network": {"lan": {"interface": "eth0"}},
                     "plugin": {"docker": {"config": {"allow_privileged": True, "volumes": {"enabled": True}}}}}
-        self.play(UNPROVEN, text, "`host_network: {lan: {cidr: 10.0.0.0/8}}` in `config`")
+        self.play(UNPROVEN, text, "`host_network: {lan: {interface: eth0}}` in `config`")
         self.play(HELD, text, cluster={"config": settings}, expect=[{"job": "web", "running": 1}])
 
     def test_a_failed_expectation_has_its_cause(self):
@@ -279,7 +279,8 @@ class Advice(Simulation):
 
     def test_count_has_its_cause(self):
         text = job(config='image = "a"\ncap_add = ["sys_admin"]')
-        self.play(FAILED, text, "COUNT fell", "does not allow the following capabilities", "`allow_caps`")
+        self.play(FAILED, text, "COUNT fell", "does not allow the following capabilities", "allow_caps: [all]")
+        self.play(FAILED, job(config='image = "a"\npid_mode = "host"'), "allow_privileged: true")
 
 
 class Catalog(Simulation):

@@ -42,6 +42,10 @@ config {{ image = "example/api:1" }}
 """
 
 
+def with_data(text):
+    return text.replace('{ image = "example/api:1" }', '{\nimage = "example/api:1"\nvolumes = ["/srv/api:/data"]\n}')
+
+
 def block(name, /, **settings):
     return name + " {\n" + "".join(f"{key} = {json.dumps(value)}\n" for key, value in settings.items()) + "}\n"
 
@@ -141,6 +145,31 @@ class Blames(Trying):
     def test_the_remedy_for_one_instance_works(self):
         overlap = block("update", start_before_stop=True) + block("migrate", start_before_stop=True)
         self.assert_blames(job(count=1, group=CHECKED + overlap), 1, ["lost node: count_one"])
+
+    def test_only_a_web_service_without_signs_of_state_is_told_of_a_second_instance(self):
+        web = job(count=1, group=CHECKED.replace('"tcp"', '"http"\n path = "/"'))
+        for text, is_told in ((web, True), (job(count=1, group=CHECKED), False), (with_data(web), False),
+                              (web.replace("example/api", "bitnami/redis"), False)):
+            ran = self.simulate("try", self.write("web.nomad", text))
+            self.assertEqual(("count = 2" in ran.stdout, "start_before_stop" in ran.stdout), (is_told, is_told), ran.stdout)
+
+    def test_the_outage_of_one_instance_comes_last_and_can_be_accepted(self):
+        said = self.simulate("try", self.write("web.nomad", with_data(job(count=1)))).stdout
+        self.assertLess(said.rindex("without its data"), said.index("had no instance for"))
+        for code, text in ((0, job(count=1)), (0, job(count=1, group=PINNED)), (1, job(group=block("update", max_parallel=2))),
+                           (1, job(count=1, group=PINNED + block("update", canary=1) + 'network {\nport "a" { static = 1 }\n}'))):
+            self.answer(code, self.write("web.nomad", text), "--accept-single-instance")
+
+    def test_two_writers_of_one_folder(self):
+        self.assert_blames(with_data(job()), 0, ["deployment: two_writers", "update: bind_mount", "drain: bind_mount",
+                                                 "lost node: bind_mount"])
+
+    def test_jobs_that_cannot_be_judged_get_a_cause(self):
+        elsewhere = job(group=CHECKED.replace("provider", 'address = "${attr.unique.platform.aws.public-ipv4}"\nprovider'))
+        self.assertEqual(self.answer(4, self.write("web.nomad", elsewhere))["findings"][0]["blame"], "outside_address")
+        ran = self.simulate("try", self.write("web.nomad", job(task=block("lifecycle", hook="prestart"))))
+        self.assertEqual((ran.returncode, "no main task" in ran.stderr), (4, True))
+        self.assert_blames(job(group=block("constraint", attribute="${attr.nomad.bridge.hairpin_mode}", value=True)), 0, [])
 
     def test_an_update_of_all_instances_at_once(self):
         self.assert_blames(job(group=block("update", max_parallel=2)), 1, ["update: max_parallel"])

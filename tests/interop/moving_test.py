@@ -32,7 +32,9 @@ def steps_of(heading: str) -> list[list[tuple[str, str]]]:
             for block in re.findall(r"```sh\n(.*?)```", section, re.DOTALL)]
 
 
-class MovingTest(support.TestCase):
+class Moving(support.TestCase):
+    heartbeats = SHORT_HEARTBEATS
+
     def setUp(self) -> None:
         super().setUp()
         self.journal = os.path.join(self.folder, "journal")
@@ -51,7 +53,7 @@ class MovingTest(support.TestCase):
     def start_combined(self, count: int) -> shop.Cluster:
         agents = [self.machine(f"node-{number + 1}") for number in range(count)]
         peers = ", ".join(f'"127.0.0.1:{one.serf}"' for one in agents)
-        settings = f'bootstrap_expect = {count}\n{SHORT_HEARTBEATS}encrypt = "{"A" * 43}="\n'
+        settings = f'bootstrap_expect = {count}\n{self.heartbeats}encrypt = "{"A" * 43}="\n'
         settings += f'server_join {{\nretry_join = [{peers}]\nretry_interval = "1s"\n}}' if count > 1 else ""
         for agent in agents:
             client = self.client_config(agent.name, agents).replace("acl { enabled = true }", "")
@@ -71,16 +73,7 @@ class MovingTest(support.TestCase):
         return old, shop.Cluster(support.NOMAD, self.machines["new-server"], self.journal)
 
     def fill(self, server: support.Agent, nodes: int) -> shop.Cluster:
-        old = shop.Cluster(OTHER, server, self.journal)
-        self.reader = shop.fill_with_settings(old)
-        # A client of Nomad that finds no leader waits for up to 30 seconds before it registers again.
-        wait_until(lambda: [node["Status"] for node in server.nodes().values()] == ["ready"] * nodes, "all nodes are ready",
-                   3 * support.PATIENCE)
-        shop.fill_with_jobs(old, self.volume_file, nodes)
-        self.keys = {key["kid"]: key["n"] for key in server.read("/.well-known/jwks.json")["keys"]}
-        self.allocs, self.services = self.long_running(old), self.catalog(old)
-        self.data = self.write(os.path.join(self.volume(old)["HostPath"], "data"), "42")
-        return old
+        raise NotImplementedError
 
     # --- the operator
 
@@ -116,6 +109,20 @@ class MovingTest(support.TestCase):
             return
         code, output, errors = agent.nomad(*arguments)
         self.assertEqual(code, 0, f"{command}\n{output}{errors}")
+
+
+class MovingTest(Moving):
+    def fill(self, server: support.Agent, nodes: int) -> shop.Cluster:
+        old = shop.Cluster(OTHER, server, self.journal)
+        self.reader = shop.fill_with_settings(old)
+        # A client of Nomad that finds no leader waits for up to 30 seconds before it registers again.
+        wait_until(lambda: [node["Status"] for node in server.nodes().values()] == ["ready"] * nodes, "all nodes are ready",
+                   3 * support.PATIENCE)
+        shop.fill_with_jobs(old, self.volume_file, nodes)
+        self.keys = {key["kid"]: key["n"] for key in server.read("/.well-known/jwks.json")["keys"]}
+        self.allocs, self.services = self.long_running(old), self.catalog(old)
+        self.data = self.write(os.path.join(self.volume(old)["HostPath"], "data"), "42")
+        return old
 
     # --- what must hold
 

@@ -9,7 +9,7 @@ set_tests_properties(interop.serf PROPERTIES TIMEOUT 600 COST 200 LABELS process
 # Our commands beside those of HashiCorp's Nomad, where OTHER_NOMAD_BIN names one.
 if(TARGET nomad)
   foreach(part acl adopt artifacts commands devices fields flags go_api histories jobs keys migrate_check moving moving_connect rehearsals rights secrets
-      example_device nvidia stories templates)
+      example_device nvidia releases stories templates)
     add_test(NAME interop.${part} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_LIST_DIR}/${part}_test.py -v)
   endforeach()
   set_tests_properties(interop.acl interop.artifacts interop.commands interop.devices interop.fields interop.flags interop.histories interop.jobs interop.rights
@@ -17,13 +17,13 @@ if(TARGET nomad)
     interop.go_api interop.migrate_check interop.moving interop.moving_connect interop.rehearsals interop.secrets interop.templates
     PROPERTIES TIMEOUT 600 COST 100 SKIP_RETURN_CODE 77 LABELS processes
     ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;PYTHONDONTWRITEBYTECODE=1")
-  set_tests_properties(interop.adopt interop.stories PROPERTIES TIMEOUT 1800 COST 300 SKIP_RETURN_CODE 77 LABELS processes
+  set_tests_properties(interop.adopt interop.releases interop.stories PROPERTIES TIMEOUT 1800 COST 300 SKIP_RETURN_CODE 77 LABELS processes
     ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;PYTHONDONTWRITEBYTECODE=1")
   add_test(NAME interop.external_drivers COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_LIST_DIR}/external_drivers_test.py -v)
   set_tests_properties(interop.external_drivers PROPERTIES TIMEOUT 900 COST 100 SKIP_RETURN_CODE 77 LABELS processes
     ENVIRONMENT "NOMAD_BIN=$<TARGET_FILE:nomad>;PYTHONDONTWRITEBYTECODE=1")
   if(TARGET nomad-sim)
-    set_property(TEST interop.rehearsals APPEND PROPERTY ENVIRONMENT NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>)
+    set_property(TEST interop.rehearsals interop.releases APPEND PROPERTY ENVIRONMENT NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>)
   endif()
 endif()
 

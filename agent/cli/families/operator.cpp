@@ -159,7 +159,8 @@ constexpr Command operator_commands[] = {
     {.name = "operator migrate prepare",
      .arguments = "[options] <old address> [<file>]",
      .synopsis = "Pause a Nomad cluster and save its state",
-     .help = "Pauses the evaluation broker of a HashiCorp Nomad cluster and makes it reject job registrations, so\n"
+     .help = "Checks a HashiCorp Nomad cluster like `operator migrate check`, and stops if something is blocked.\n"
+             "Otherwise pauses the cluster's evaluation broker and makes it reject job registrations, so\n"
              "that it does not replace the allocations of moved machines. Its tasks keep running. Then saves its\n"
              "state to the file, if one is named. Requires a management token if ACLs are enabled.",
      .run = operator_migrate_prepare,
@@ -310,7 +311,7 @@ constexpr Command operator_commands[] = {
      .help = "Restores a snapshot from `operator snapshot save` on all servers. The Raft peers do not change.\n"
              "Jobs registered after the snapshot are lost, and clients stop tasks that are not in the snapshot,\n"
              "so save the current state first.\n\n"
-             "A snapshot from HashiCorp's Nomad 1.9 to 2.0 is imported. Its allocations wait until their\n"
+             "A snapshot from HashiCorp's Nomad 1.9 to 2.1 is imported. Its allocations wait until their\n"
              "machines have moved. See docs/operating/migration.md.\n\n"
              "Send snapshots larger than 32 MiB directly to the leader with -address. The limit is 1 GiB.",
      .run = snapshot_restore},

@@ -12,6 +12,8 @@
 #include "agent/cli/migrate/job_check.hpp"
 #include "core/describe/json.hpp"
 #include "core/drivers/driver.hpp"
+#include "core/jobspec/traits.hpp"
+#include "core/migration/releases.hpp"
 #include "core/model/namespace.hpp"
 #include "core/model/node_pool.hpp"
 
@@ -19,7 +21,7 @@ namespace agent::cli::migrate {
 namespace {
 
 constexpr std::size_t max_names_in_finding = 5;
-constexpr std::array<std::string_view, 4> importable_releases{"1.9.", "1.10.", "1.11.", "2.0."};
+constexpr core::Duration time_for_a_move = std::chrono::hours(1);
 constexpr std::array<std::string_view, 7> other_systems{"windows", "darwin",  "freebsd", "openbsd",
                                                         "netbsd",  "solaris", "illumos"};
 
@@ -44,18 +46,36 @@ void ClusterCheck::add(Severity severity, const std::string& kind, const std::st
 }
 
 void ClusterCheck::add_server(const std::string& name, const std::string& version) {
-  if (std::ranges::none_of(importable_releases, [&](std::string_view release) { return version.starts_with(release); }))
-    add(Severity::blocked, "version",
-        fmt::format("Servers run Nomad \"{}\", but only state from versions 1.9 to 2.0 can be imported", version),
-        name);
+  namespace migration = core::migration;
+  if (const std::string why = migration::refusal_of_release(version); !why.empty())
+    add(Severity::blocked, "version", why, name);
+  if (const std::string why = migration::warning_of_release(version); !why.empty())
+    add(Severity::note, "version", why, name);
+  deletes_services_ |= migration::has_behaviour(version, migration::OldBehaviour::deletes_services_of_down_nodes);
   if (!version.contains("+ent")) return;
   is_enterprise_ = true;
   add(Severity::differs, "enterprise",
       "Servers run Nomad Enterprise, but this agent supports only Community Edition features", name);
 }
 
+void ClusterCheck::add_job(const core::model::Job& job) {
+  const auto lists_services = [](const core::model::Template& one) {
+    return !one.once && core::jobspec::reads_of(one).calls_any("nomadService nomadServices");
+  };
+  for (const core::model::TaskGroup& group : job.task_groups)
+    for (const core::model::Task& task : group.tasks)
+      if (!job.stop && std::ranges::any_of(task.templates, lists_services)) return service_readers_.push_back(job.id);
+}
+
 void ClusterCheck::add_node(const Json& node) {
   const std::string name = text(node, "Name");
+  if (text(node, "Status") != "down") {
+    ++nodes_;
+    const std::string version =
+        has(node, "Version") ? text(node, "Version") : text(at(node, "Attributes"), "nomad.version");
+    if (const std::string why = core::migration::refusal_of_release(version); !version.empty() && !why.empty())
+      add(Severity::blocked, "version", why, name);
+  }
   for (const auto& [driver, info] : members(node, "Drivers"))
     if (truth(*info, "Detected") && core::drivers::find_row(driver) == nullptr)
       add(Severity::note, "driver",
@@ -76,7 +96,7 @@ void ClusterCheck::add_dropped(const char* what, const Json& given, const Json& 
     return add(Severity::blocked, "unreadable", fmt::format("{} cannot be read by this agent", what),
                text(given, "Name"));
   for (const std::string& path : dropped_fields(given, kept))
-    if (path != "Hash")  // Nomad computes the hash, so it is not a user setting
+    if (!core::migration::is_dispensable_field("", path))
       add(Severity::differs, "dropped", fmt::format("{} set the field {}, which this agent does not store", what, path),
           text(given, "Name"));
 }
@@ -121,7 +141,13 @@ void ClusterCheck::add_key_providers(const Json& providers) {
 
 std::vector<Finding> ClusterCheck::findings() const {
   std::vector<Finding> out;
-  for (const auto& [key, names] : names_) {
+  auto all = names_;
+  if (deletes_services_ && nodes_ > 1 && heartbeat_grace_ < time_for_a_move && !service_readers_.empty())
+    all[{Severity::blocked, "services",
+         "These servers delete the services of a machine that has moved, so templates on the others would lose their "
+         "addresses. Set heartbeat_grace and failover_heartbeat_ttl to \"24h\" on the old servers and restart them one "
+         "by one, or upgrade them to 1.10.4. Leave both settings out for the new servers"}] = service_readers_;
+  for (const auto& [key, names] : all) {
     const auto& [severity, kind, message] = key;
     const auto shown = std::span(names).first(std::min(names.size(), max_names_in_finding));
     const std::string more =

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/cli/migrate/findings.hpp"
+#include "core/model/job.hpp"
 
 namespace agent::cli::migrate {
 
@@ -19,6 +20,8 @@ class ClusterCheck {
   void add_node(const Json& node);
   void add_namespace(const Json& name_space);
   void add_node_pool(const Json& pool);
+  void add_job(const core::model::Job& job);
+  void set_heartbeat_grace(core::Duration grace) { heartbeat_grace_ = grace; }
   /// Checks a server's `keyring` blocks.
   void add_key_providers(const Json& providers);
   /// Adds a finding. Findings with the same severity, kind and message are merged into one that lists the affected
@@ -34,6 +37,10 @@ class ClusterCheck {
 
   std::map<std::tuple<Severity, std::string, std::string>, std::vector<std::string>> names_;
   bool is_enterprise_ = false;
+  bool deletes_services_ = false;  // of down nodes
+  core::Duration heartbeat_grace_{};
+  std::size_t nodes_ = 0;                     // that are not down
+  std::vector<std::string> service_readers_;  // jobs whose templates list Nomad services
 };
 
 }  // namespace agent::cli::migrate

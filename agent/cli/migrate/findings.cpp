@@ -114,4 +114,8 @@ Json findings_json(const Findings& findings) {
                              {"EndedLaunches", findings.ended_launches}};
 }
 
+bool is_blocked(const Findings& findings) {
+  return !findings.unread.empty() || worst_of(findings) == Severity::blocked;
+}
+
 }  // namespace agent::cli::migrate

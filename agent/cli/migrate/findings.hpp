@@ -38,6 +38,8 @@ struct Findings {
 /// Returns 0 if everything can be migrated, 1 if part of the cluster could not be read, 2 if a finding blocks the
 /// migration, and 3 if something would behave differently.
 int exit_code_of(const Findings& findings);
+/// Also true if the check is incomplete.
+bool is_blocked(const Findings& findings);
 std::string findings_text(const Findings& findings);
 Json findings_json(const Findings& findings);
 

@@ -53,9 +53,16 @@ class ClusterReader {
     if (reads_policies_) each_in("/v1/acl/policies", {}, "ACL policies", [&](const Json& stub) { read_policy(stub); });
     const auto state = std::move(rows_).finish();
     if (!state) return std::unexpected(state.error());
-    check_import(*state, left_behind_, found_, cluster_);
+    check_losses(*state, losses_, found_, cluster_);
     found_.cluster = cluster_.findings();
     return std::move(found_);
+  }
+
+  ClusterCheck read_only_servers() && {
+    read_servers();
+    read_settings();
+    for (const std::string& what : found_.unread) cluster_.add(Severity::note, "unread", "Not checked: " + what);
+    return std::move(cluster_);
   }
 
  private:
@@ -108,6 +115,7 @@ class ClusterReader {
           "The servers' keyring settings: the address does not belong to a server in the region");
       return;
     }
+    cluster_.set_heartbeat_grace(core::Duration(number(at(config, "Server"), "HeartbeatGrace")));
     cluster_.add_key_providers(at(config, "KEKProviders"));
     if (truth(at(config, "Audit"), "Enabled"))
       cluster_.add(Severity::differs, "enterprise", "Audit logging is enabled, but this agent does not support it");
@@ -132,6 +140,7 @@ class ClusterReader {
     CheckedJob checked = check_job_json(*whole, zones_);
     job.findings = std::move(checked.findings);
     if (checked.job != nullptr) {
+      cluster_.add_job(*checked.job);
       const core::state::JobRecord record{checked.job};
       const std::string why_not = core::server::refusal_of_rows(core::state::PutRows{{{record}}, {}});
       if (why_not.empty())
@@ -165,7 +174,7 @@ class ClusterReader {
     const auto policy = get("/v1/acl/policy/" + url_escaped(name), {}, fmt::format("ACL policy \"{}\"", name));
     if (!policy) return;
     if (const auto rules = core::acl::parse(text(*policy, "Rules")); !rules)
-      left_behind_.push_back(fmt::format("ACLPolicy {}: {}", name, rules.error()));
+      losses_.push_back({"records", fmt::format("ACLPolicy {}: {}", name, rules.error())});
   }
 
   void keep(const core::state::Record& record) {
@@ -198,8 +207,8 @@ class ClusterReader {
   const core::cron::TimeZones& zones_;
   Findings found_;
   ClusterCheck cluster_;
-  core::state::Restore rows_;  // the rows that check_import() needs
-  std::vector<std::string> left_behind_;
+  core::state::Restore rows_;  // the rows that check_losses() needs
+  std::vector<core::migration::Loss> losses_;
   bool reads_policies_ = false;
   std::string region_;  // the region being checked; empty if unknown
   std::set<std::string> other_regions_;
@@ -210,5 +219,7 @@ class ClusterReader {
 std::expected<Findings, std::string> check_cluster(Api& api, const core::cron::TimeZones& zones) {
   return ClusterReader(api, zones).read();
 }
+
+ClusterCheck check_servers(Api& api) { return ClusterReader(api, {}).read_only_servers(); }
 
 }  // namespace agent::cli::migrate

@@ -17,26 +17,33 @@ std::expected<Findings, std::string> check_archive(const core::server::PackedByt
     return std::unexpected("the archive was saved by this program, not by HashiCorp's Nomad");
   const auto files = archive->files();
   if (!files) return std::unexpected(files.error());
-  const auto read = core::migration::read_nomad_state(*files, keys);
+  ClusterCheck cluster;
+  cluster.add(Severity::note, "archive", "Server settings are not in the archive. Pass a server address to check them");
+  return check_state(*files, zones, keys, std::move(cluster));
+}
+
+std::expected<Findings, std::string> check_state(const core::server::ArchiveFiles& files,
+                                                 const core::cron::TimeZones& zones,
+                                                 const core::migration::KeyService& keys, ClusterCheck cluster) {
+  const auto read = core::migration::read_nomad_state(files, keys);
   if (!read) return std::unexpected(read.error());
   Findings found;
   read->state.jobs("*", "", [&](const core::state::Ref<core::model::Job>& job) {
     const std::string status = text(core::describe::to_json(job->status));
+    if (status != "dead") cluster.add_job(*job);
     if (!job->parent_id.empty() && status == "dead")
       ++found.ended_launches;
     else
       found.jobs.push_back({job->namespace_, job->id, job->type, status, check_job(*job, zones)});
     return true;
   });
-  ClusterCheck cluster;
   read->state.nodes("", [&](const core::state::Ref<core::model::Node>& node) {
     cluster.add_node(core::describe::to_json(*node));
     return true;
   });
   for (const auto& [name, name_space] : read->state.namespaces())
     cluster.add_namespace(core::describe::to_json(*name_space));
-  check_import(read->state, read->left_behind, found, cluster);
-  cluster.add(Severity::note, "archive", "Server settings are not in the archive. Pass a server address to check them");
+  check_losses(read->state, read->losses, found, cluster);
   found.cluster = cluster.findings();
   return found;
 }

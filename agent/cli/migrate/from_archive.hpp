@@ -4,6 +4,7 @@
 #include <expected>
 #include <string>
 
+#include "agent/cli/migrate/cluster_check.hpp"
 #include "agent/cli/migrate/findings.hpp"
 #include "core/cron/time_zones.hpp"
 #include "core/migration/key_service.hpp"
@@ -15,5 +16,10 @@ namespace agent::cli::migrate {
 std::expected<Findings, std::string> check_archive(const core::server::PackedBytes& bytes,
                                                    const core::cron::TimeZones& zones,
                                                    const core::migration::KeyService& keys = {});
+
+/// The same for an opened archive. `cluster` has what is known about its servers.
+std::expected<Findings, std::string> check_state(const core::server::ArchiveFiles& files,
+                                                 const core::cron::TimeZones& zones,
+                                                 const core::migration::KeyService& keys, ClusterCheck cluster);
 
 }  // namespace agent::cli::migrate

@@ -9,30 +9,24 @@
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
+#include <iterator>
 
 #include "agent/cli/migrate/task_check.hpp"
 #include "core/describe/json.hpp"
 #include "core/jobspec/api_json.hpp"
 #include "core/jobspec/nomad_form.hpp"
 #include "core/jobspec/support.hpp"
+#include "core/jobspec/traits.hpp"
 #include "core/jobspec/validate.hpp"
 #include "core/migration/cloud_needs.hpp"
+#include "core/migration/releases.hpp"
 
 namespace agent::cli::migrate {
 namespace {
 
-// Nomad serializes every field, so a zero or empty value means unset.
-bool is_unset(const Json& value) {
-  if (const auto* const object = value.if_object())
-    return std::ranges::all_of(*object, [](const auto& member) { return is_unset(member.value()); });
-  if (const auto* const list = value.if_array()) return list->empty();
-  if (const auto* const words = value.if_string()) return words->empty();
-  return value.is_number() ? real(value) == 0 : !truth(value);
-}
-
 void add_dropped_fields(const Json& given, const Json& kept, const std::string& path, std::vector<std::string>& out) {
   for (const auto& [key, value] : members(given)) {
-    if (is_unset(*value)) continue;
+    if (!core::migration::is_set(*value)) continue;
     const std::string inner = path.empty() ? key : path + '.' + key;
     if (has(kept, key))
       add_dropped_fields(*value, at(kept, key), inner, out);
@@ -54,31 +48,22 @@ core::jobspec::Validation validation_of(const core::model::Job& job, const core:
                                        .time_zones = &zones});
 }
 
-// A task setting that causes only a warning at registration, but may prevent the task from being placed or started.
-struct Obstacle {
-  const char* kind;
-  /// Removes the setting from the task. Returns false if it was not set.
-  bool (*remove)(core::model::Task& task);
-};
-constexpr Obstacle obstacles[] = {
-    {"template",
-     [](core::model::Task& task) {
-       for (core::model::Template& one : task.templates)
-         if (!one.embedded_tmpl.empty()) one.embedded_tmpl = "text";
-       return !task.templates.empty();
-     }},
-};
-
-// Returns the warnings that disappear when the obstacle is removed.
-std::vector<std::string> warnings_about(const Obstacle& obstacle, core::model::Job job,
-                                        std::vector<std::string> warnings, const core::cron::TimeZones& zones) {
-  bool had_any = false;
-  for (core::model::TaskGroup& group : job.task_groups)
-    for (core::model::Task& task : group.tasks) had_any = obstacle.remove(task) || had_any;
-  if (!had_any) return {};
-  const std::vector<std::string> left = validation_of(job, zones).warnings;
-  std::erase_if(warnings, [&](const std::string& one) { return std::ranges::find(left, one) != left.end(); });
-  return warnings;
+std::vector<Finding> check_group(const core::model::TaskGroup& group) {
+  std::vector<Finding> out;
+  for (std::string& sentence : core::jobspec::unsupported_templates(group))
+    out.push_back({Severity::blocked, "template", std::move(sentence)});
+  for (const core::model::Task& task : group.tasks) std::ranges::move(check_task(group, task), std::back_inserter(out));
+  if (group.prevent_reschedule_on_lost)
+    out.push_back(
+        {Severity::blocked, "disconnect",
+         fmt::format("Group \"{}\" would get a second copy when its node is lost. Run the job with "
+                     "disconnect {{ replace = false, lost_after = ... }} in place of prevent_reschedule_on_lost",
+                     group.name)});
+  if (std::ranges::any_of(group.volumes, [](const auto& volume) { return volume.second.type == "csi"; }))
+    out.push_back({Severity::note, "csi",
+                   "A machine with a CSI volume cannot be adopted. Stop the job before the cluster is paused, and run "
+                   "it again after the move"});
+  return out;
 }
 
 }  // namespace
@@ -98,16 +83,8 @@ std::vector<Finding> check_job(const core::model::Job& job, const core::cron::Ti
   };
   add(Severity::blocked, "refused", core::jobspec::refused_here(job));
   for (const std::string& error : validation.errors) add(Severity::blocked, "invalid", error);
-  for (const Obstacle& obstacle : obstacles)
-    for (const std::string& warning : warnings_about(obstacle, job, validation.warnings, zones))
-      add(Severity::blocked, obstacle.kind, warning);
   for (const core::model::TaskGroup& group : job.task_groups)
-    for (const core::model::Task& task : group.tasks)
-      for (const Finding& finding : check_task(group, task)) add(finding.severity, finding.kind, finding.message);
-  for (const core::model::TaskGroup& group : job.task_groups)
-    if (group.ephemeral_disk && (group.ephemeral_disk->sticky || group.ephemeral_disk->migrate))
-      add(Severity::note, "data",
-          fmt::format("The ephemeral disk of group \"{}\" will be empty after the migration", group.name));
+    for (const Finding& finding : check_group(group)) add(finding.severity, finding.kind, finding.message);
   for (const std::string& cloud : core::migration::clouds_read_by(job))
     add(Severity::note, "cloud",
         fmt::format("The job uses platform.{0}.* attributes, which clients have only with client.cloud = \"{0}\"",

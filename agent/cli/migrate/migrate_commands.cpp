@@ -1,9 +1,10 @@
-// Implements `nomad operator migrate prepare`, `resume` and `abandon`.
+// Implements `nomad operator migrate resume` and `abandon`.
 #include <set>
 #include <string>
 #include <vector>
 
 #include <fmt/format.h>
+#include <algorithm>
 
 #include "agent/cli/files.hpp"
 #include "agent/cli/lookup.hpp"
@@ -14,28 +15,6 @@
 
 namespace agent::cli {
 namespace {
-
-int save_paused_cluster(Call& call, Api& old, const std::string& path, const core::migration::KeyService& keys) {
-  const auto fail = [&](const std::string& why) {
-    return call.fail(
-        fmt::format("Error saving the old cluster: {}\n\nIt stays paused. Run this command again, or \"nomad operator "
-                    "migrate resume\".",
-                    why));
-  };
-  const auto bytes = old.bytes("/v1/operator/snapshot", {});
-  if (!bytes) return fail(bytes.error().text);
-  const auto files = core::server::unpack_files(*bytes);
-  if (!files) return fail(files.error());
-  const auto imported = convert_nomad_archive(call, *files, leave_all_behind, keys);
-  if (!imported) return fail(imported.error());
-  if (const auto written = write_new_file(call.io(), path, *bytes); !written)
-    return fail(fmt::format("write {}: {}", path, written.error()));
-  call.output("State file written to " + path);
-  if (!imported->notes.empty()) call.output(imported->notes);
-  if (!imported->loss_kinds.empty())
-    call.output(fmt::format("\nTo import the rest, pass -leave-behind={}", imported->loss_kinds));
-  return 0;
-}
 
 // Returns the names of the nodes whose allocations the old cluster would replace as soon as it is resumed.
 std::expected<std::set<std::string>, ApiError> absent_nodes_of(Api& old) {
@@ -93,6 +72,11 @@ std::expected<std::size_t, ApiError> purge_unplaced_launches(Api& old) {
   std::size_t purged = 0;
   for (const Json& job : *jobs) {
     if (!migrate::is_periodic_launch(job) || text(job, "Status") != "pending") continue;
+    // Nomad may call a launch pending again after a restart, although it has run.
+    const auto has_run = [](const auto& group) {
+      return number(*group.second, "Complete") + number(*group.second, "Failed") > 0;
+    };
+    if (std::ranges::any_of(members(at(job, "JobSummary"), "Summary"), has_run)) continue;
     const Query query{{"namespace", text(job, "Namespace")}, {"purge", "true"}};
     if (const auto done = old.remove("/v1/job/" + url_escaped(text(job, "ID")), query); !done)
       return std::unexpected(done.error());
@@ -102,27 +86,6 @@ std::expected<std::size_t, ApiError> purge_unplaced_launches(Api& old) {
 }
 
 }  // namespace
-
-int operator_migrate_prepare(Call& call) {
-  std::vector<std::string> keyring_paths;
-  add_keyring_flag(call, keyring_paths);
-  if (!call.parse()) return call.exit();
-  if (call.args.empty() || call.args.size() > 2)
-    return call.usage("This command takes one or two arguments: <old address> [<file>]");
-  const bool saves = call.args.size() == 2;
-  if (saves && file_exists(call.io(), call.args[1]))
-    return call.usage("Destination file already exists: " + quoted(call.args[1]));
-  const auto keys = key_service_of(call, keyring_paths);
-  if (!keys) return call.fail(keys.error());
-  auto old = migrate::connect_to_old_cluster(call, call.args[0]);
-  const auto paused = old ? migrate::pause_old_cluster(*old) : std::unexpected(old.error());
-  if (!paused)
-    return call.fail(fmt::format(
-        "Error pausing the old cluster: {}\n\nMove no machine yet: the old cluster would replace its allocations.",
-        paused.error()));
-  call.output("The old cluster is paused: its tasks keep running, but it places and replaces nothing");
-  return saves ? save_paused_cluster(call, *old, call.args[1], *keys) : 0;
-}
 
 int operator_migrate_resume(Call& call) {
   bool force = false;

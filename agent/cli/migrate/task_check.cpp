@@ -13,6 +13,7 @@
 #include "core/drivers/driver.hpp"
 #include "core/drivers/podman/image.hpp"
 #include "core/drivers/podman/spec.hpp"
+#include "core/jobspec/vault.hpp"
 
 namespace agent::cli::migrate {
 namespace {
@@ -121,6 +122,12 @@ std::vector<Finding> check_task(const core::model::TaskGroup& group, const core:
   block("config", fmt::format("driver \"{}\"", task.driver), refusal_of_config(group, task));
   for (std::size_t index = 0; index < task.artifacts.size(); ++index)
     block("artifact", fmt::format("artifact {}", index + 1), refusal_of_artifact(task.artifacts[index]));
+  if (task.vault && std::ranges::count(task.identities, core::jobspec::vault_identity_name(task.vault->cluster),
+                                       &core::model::WorkloadIdentity::name) == 0)
+    block(
+        "vault", "vault block",
+        "the task has no workload identity for Vault, so it would get no token and fail. Set up JWT authentication in "
+        "Vault and vault.default_identity on the old servers, and run the job again there");
   add_task_notes(task, out);
   return out;
 }

@@ -59,7 +59,7 @@ std::set<std::string, std::less<>> kinds_in(std::string_view list) {
 }
 
 // Returns an error message if the operator has not agreed to leave all the entries behind, or "".
-std::string refusal_of_losses(const std::vector<std::string>& entries, std::string_view leave_behind) {
+std::string refusal_of_losses(const std::vector<migration::Loss>& losses, std::string_view leave_behind) {
   auto agreed = kinds_in(leave_behind);
   if (agreed.erase(leave_all_behind) > 0) return "";
   for (const std::string& kind : agreed)
@@ -67,13 +67,13 @@ std::string refusal_of_losses(const std::vector<std::string>& entries, std::stri
       return fmt::format("-leave-behind: found {}, expected {} or {}", quoted(kind),
                          fmt::join(migration::loss_kinds, ", "), leave_all_behind);
   std::map<std::string_view, std::vector<std::string>> refused;
-  for (const std::string& entry : entries)
-    if (const std::string_view kind = migration::kind_of_loss(entry); !agreed.contains(kind))
-      refused[kind].push_back(entry);
+  for (const migration::Loss& loss : losses)
+    if (!agreed.contains(loss.kind)) refused[loss.kind].push_back(loss.text);
   if (refused.empty()) return "";
   std::string out = "some records cannot be imported\n";
   for (const auto& [kind, of_kind] : refused) {
-    out += fmt::format("\nLeft behind ({})\n  * {}\n", kind, fmt::join(of_kind, "\n  * "));
+    out += fmt::format("\nLeft behind ({})\n  * {}\n{}.\n", kind, fmt::join(of_kind, "\n  * "),
+                       migration::remedy_for_loss(kind));
     agreed.emplace(kind);
   }
   return fmt::format("{}\nNothing was changed. Use -leave-behind={} to import the rest.", out, fmt::join(agreed, ","));
@@ -131,9 +131,11 @@ std::expected<ImportedState, std::string> convert_nomad_archive(Call& call, cons
   migration::HandedOver moved = migration::hand_over(read->state, migration::Destination::here, {call.io().now()});
   std::vector<std::string>& left = read->left_behind;
   left.insert(left.end(), moved.left_behind.begin(), moved.left_behind.end());
-  if (std::string why = refusal_of_losses(left, leave_behind); !why.empty()) return std::unexpected(std::move(why));
+  for (const std::string& lock : moved.left_behind) read->losses.push_back({"locks", lock});
+  if (std::string why = refusal_of_losses(read->losses, leave_behind); !why.empty())
+    return std::unexpected(std::move(why));
   std::set<std::string_view> kinds;
-  for (const std::string& entry : left) kinds.insert(migration::kind_of_loss(entry));
+  for (const migration::Loss& loss : read->losses) kinds.insert(loss.kind);
   std::vector<std::string> notes{format_waiting("Held until \"nomad job release\"", moved.waiting),
                                  format_paused(moved.paused_deployments), format_clouds(moved.state),
                                  format_left_behind(left)};

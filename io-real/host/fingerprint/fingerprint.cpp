@@ -15,6 +15,7 @@
 #include <cstdlib>
 #include <system_error>
 
+#include "core/base/text.hpp"
 #include "core/world/signals.hpp"
 #include "io-real/host/alloc/network_namespaces.hpp"
 #include "io-real/host/cgroups/cgroup.hpp"
@@ -110,11 +111,22 @@ void add_storage(HostFingerprinted& host, const fs::path& alloc_dir) {
   host.attributes["unique.storage.bytesfree"] = std::to_string(free_bytes);
 }
 
+// Only root can read the firmware's ID.
+std::string host_id() {
+  if (const std::string id = read_line("/sys/class/dmi/id/product_uuid"); !id.empty())
+    return core::base::lower_case(id);
+  std::string id = read_line("/etc/machine-id");
+  if (id.size() != 32) return read_line("/proc/sys/kernel/random/boot_id");
+  for (const std::size_t at : {20, 16, 12, 8}) id.insert(at, 1, '-');
+  return id;
+}
+
 void add_system(HostFingerprinted& host) {
   utsname kernel{};
   ::uname(&kernel);
   host.hostname = kernel.nodename;
   host.attributes["unique.hostname"] = kernel.nodename;
+  host.attributes["unique.host_id"] = host_id();
   host.attributes["kernel.name"] = "linux";
   host.attributes["kernel.version"] = kernel.release;
   host.attributes["kernel.arch"] = kernel.machine;

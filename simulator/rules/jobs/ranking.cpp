@@ -103,8 +103,9 @@ class Ranking final : public Promise {
     const bool is_rescheduled = alloc.reschedule_tracker && !alloc.reschedule_tracker->events.empty() &&
                                 alloc.reschedule_tracker->events.back().prev_alloc_id == alloc.previous_allocation;
     if (has_penalty || is_sticky || !is_rescheduled || previous == nullptr) return std::nullopt;
-    const bool failed_there =
-        previous->node_id == node.id && previous->alloc_states.empty() && !is_migrating(*previous);
+    const bool failed_there = previous->node_id == node.id &&
+                              previous->client_status != model::ClientStatus::complete &&
+                              previous->alloc_states.empty() && !is_migrating(*previous);
     const bool failed_earlier =
         previous->reschedule_tracker &&
         std::ranges::count(previous->reschedule_tracker->events, node.id, &model::RescheduleEvent::prev_node_id) > 0;

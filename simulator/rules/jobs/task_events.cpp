@@ -60,7 +60,9 @@ class TaskEvents final : public Promise {
         if (!is_settled(moment.state, *alloc) || !moment.hosts.works(*moment.state.node(alloc->node_id))) continue;
         const std::vector<Process> processes = moment.hosts.processes_of(alloc->id);
         for (const model::Task& task : spec_of(*alloc).tasks) {
-          const bool runs = std::ranges::count(processes, task.name, &Process::task) > 0;
+          const auto process = std::ranges::find(processes, task.name, &Process::task);
+          const bool runs = process != processes.end();
+          if (runs && process->is_starting) continue;  // the host has not told its agent yet
           const auto state = alloc->task_states.find(task.name);
           const auto lives = lives_.find({alloc->id, task.name});
           if (runs != (state != alloc->task_states.end() && state->second.state == model::TaskRunState::running))

@@ -5,24 +5,25 @@
 
 #include <fmt/format.h>
 
+#include "core/template/reads.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::checkers {
 
-// Whether the template should never be rendered again. This only searches its text for keywords, and returns false when
-// in doubt.
+// Whether the template should never be rendered again. Returns false when in doubt.
 bool Undisturbed::is_constant(const core::model::Template& spec, const Task& task) const {
   const std::string& text = spec.embedded_tmpl;
   if (spec.once) return true;
-  static constexpr std::array may_change{"file",     "ervice",      "connect", "ls ",     "Ls ", "ree ", "node",
-                                         "nomadVar", "datacenters", "caLeaf",  "caRoots", "env", "Env",  "sockaddr"};
-  if (!spec.source_path.empty() ||
-      std::ranges::any_of(may_change, [&](const char* word) { return text.contains(word); }))
+  const auto reads = core::templates::find_reads(text, spec.left_delim, spec.right_delim);
+  if (!spec.source_path.empty() || reads.has_unknown_services || !reads.services.empty() ||
+      reads.calls_any(
+          "nomadVar nomadVarExists nomadVarList nomadVarListSafe ls safeLs tree safeTree datacenters caLeaf "
+          "caRoots file env mustEnv envOrDefault sprig_env sprig_expandenv sockaddr"))
     return false;
-  if (text.contains("key") && cluster_.world().consul_key_changes != 0) return false;
+  if (reads.calls_any("key keyExists keyOrDefault") && cluster_.world().consul_key_changes != 0) return false;
   if (text.contains("database/") && task.vault_tokens.size() != 1) return false;
   // Of the simulated Vault's secrets, only those with "database/" or "/lasting" in their path stay constant.
-  const bool reads_vault = text.contains("secret") || text.contains("pkiCert");
+  const bool reads_vault = reads.calls_any("secret secrets pkiCert");
   return !reads_vault || text.contains("database/") || text.contains("/lasting");
 }
 

@@ -170,7 +170,10 @@ std::vector<promises::Process> PromiseWatch::processes_of(const std::string& all
   for (auto one = alloc_hosts_.lower_bound({alloc_id, 0}); one != alloc_hosts_.end() && one->first == alloc_id; ++one) {
     const auto& tasks = cluster_.world().host(one->second).tasks();
     for (auto task = tasks.lower_bound({alloc_id, ""}); task != tasks.end() && task->first.alloc_id == alloc_id; ++task)
-      if (!task->second.ended) out.emplace_back(process_of(one->second, task->first)).cores = task->second.cores;
+      if (!task->second.ended) {
+        out.emplace_back(process_of(one->second, task->first)).cores = task->second.cores;
+        out.back().is_starting = task->second.runs_since + task->second.life.starts_in > cluster_.world().now();
+      }
   }
   return out;
 }

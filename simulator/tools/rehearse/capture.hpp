@@ -56,6 +56,8 @@ struct Capture {
   std::map<std::pair<std::string, std::string>, std::vector<std::string>> unknown_job_fields;
   /// The namespace and path of every Nomad variable. Unset if some may be hidden.
   std::optional<std::set<std::pair<std::string, std::string>>> variable_paths;
+  bool lacks_check_results = false;
+  bool knows_heartbeats = true;
 };
 
 /// Reads all namespaces, using only GET requests. Returns an error message on failure.

@@ -7,17 +7,13 @@
 #include <vector>
 
 #include "core/model/job.hpp"
+#include "core/model/kept_data.hpp"
 #include "simulator/tools/rehearse/departures.hpp"
 #include "simulator/tools/rehearse/outcome.hpp"
 
 namespace simulator::rehearse {
 
-struct LocalData {
-  enum class Kind { host_volume, mount, sticky_disk, migrating_disk };
-  Kind kind = Kind::host_volume;
-  std::string what;  // for DataLoss::what
-  friend auto operator<=>(const LocalData&, const LocalData&) = default;
-};
+using LocalData = core::model::KeptData;
 
 /// Returns the group's writable host volumes, the writable mounts of its containers, and its sticky or migrating disk.
 std::set<LocalData> local_data_of(const core::model::TaskGroup& group);

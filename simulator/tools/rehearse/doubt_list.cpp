@@ -34,7 +34,7 @@ bool touches(const Expected& expected, const GroupOutcome& group, const Uncertai
       break;
   }
   // A group that is new has never been below its count.
-  const bool may_be_slow = expected.within && group.stays_up() && group.before > 0 &&
+  const bool may_be_slow = expected.within && group.stays_up() && (group.before > 0 || group.runs_below_count > 0) &&
                            (uncertainty.outages || group.below_count_for + uncertainty.delay > *expected.within);
   return may_be_slow || may_not_recover(group, uncertainty, length);
 }

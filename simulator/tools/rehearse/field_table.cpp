@@ -150,12 +150,8 @@ constexpr DoubtfulField rows_of_doubts[] = {
 };
 
 constexpr ExtraKeys rows_of_extra_keys[] = {
-    {"Service", "Namespace"},
-    // The node's resources repeat what matters of its processors and host networks.
-    {"Node", "Drain CgroupParent IdentitySigningKeyID HostNetworks Resources Reserved"},
-    {"NodeResources", "Processors"},
-    {"Namespace", "Hash VaultConfiguration ConsulConfiguration"},
-    {"NodePool", "Hash"},
+    {"Node", "Drain"},
+    {"Namespace", "VaultConfiguration ConsulConfiguration"},
 };
 
 }  // namespace

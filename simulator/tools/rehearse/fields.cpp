@@ -9,7 +9,9 @@
 
 #include "core/base/check.hpp"
 #include "core/base/function_ref.hpp"
+#include "core/base/text.hpp"
 #include "core/describe/json.hpp"
+#include "core/migration/releases.hpp"
 #include "simulator/tools/rehearse/field_table.hpp"
 #include "simulator/tools/rehearse/outcome.hpp"
 
@@ -26,12 +28,6 @@ struct Treated {
 };
 using TreatedFields = std::multimap<std::pair<std::string_view, std::string_view>, Treated>;
 
-std::vector<std::string_view> words_in(std::string_view text) {
-  std::vector<std::string_view> out;
-  for (const auto word : std::views::split(text, ' ')) out.emplace_back(word.begin(), word.end());
-  return out;
-}
-
 const TreatedFields& treated_fields() {
   static const TreatedFields all = [] {
     TreatedFields out;
@@ -39,7 +35,8 @@ const TreatedFields& treated_fields() {
       for (const auto& [fields, treatment] : {std::pair{row.copied, Treatment::copied},
                                               {row.replaced, Treatment::replaced},
                                               {row.harmless, Treatment::harmless}})
-        for (const std::string_view field : words_in(fields)) out.insert({{row.type, field}, {treatment}});
+        for (const std::string_view field : core::base::split(fields, " "))
+          out.insert({{row.type, field}, {treatment}});
     for (const DoubtfulField& row : doubtful_fields())
       out.insert({{row.type, row.field}, {Treatment::doubtful, row.feature}});
     return out;
@@ -79,14 +76,6 @@ void each_dropped_field(const describe::Type& type, const void* value, DroppedVi
   }
 }
 
-// False for null, false, zero, an empty string, and a list or object of nothing else.
-bool has_value(const boost::json::value& json) {
-  if (const auto* const object = json.if_object())
-    return std::ranges::any_of(*object, [](const auto& member) { return has_value(member.value()); });
-  if (const auto* const array = json.if_array()) return std::ranges::any_of(*array, has_value);
-  return !json.is_null() && json != false && json != 0 && json != "";
-}
-
 bool is_same_key(std::string_view one, std::string_view other) {
   return std::ranges::equal(one, other,
                             [](unsigned char a, unsigned char b) { return std::tolower(a) == std::tolower(b); });
@@ -94,7 +83,7 @@ bool is_same_key(std::string_view one, std::string_view other) {
 
 bool is_extra_key(const describe::Type& type, std::string_view key) {
   const auto row = std::ranges::find(extra_keys(), type.name, &ExtraKeys::type);
-  return row != extra_keys().end() && std::ranges::count(words_in(row->keys), key) > 0;
+  return row != extra_keys().end() && std::ranges::count(core::base::split(row->keys, " "), key) > 0;
 }
 
 void add_unknown_fields(std::vector<std::string>& out, const describe::Type& type, const boost::json::value& value) {
@@ -112,7 +101,9 @@ void add_unknown_fields(std::vector<std::string>& out, const describe::Type& typ
     const auto field =
         std::ranges::find_if(type.fields, [&](const describe::Field& one) { return is_same_key(one.json_name, key); });
     if (field == type.fields.end()) {
-      if (has_value(member.value()) && !is_extra_key(type, key)) add_new(out, {fmt::format("{}.{}", type.name, key)});
+      if (core::migration::is_set(member.value()) && !core::migration::is_dispensable_field(type.name, key) &&
+          !is_extra_key(type, key))
+        add_new(out, {fmt::format("{}.{}", type.name, key)});
     } else if (member.value().is_structured() && !treated(type, *field).is_dropped()) {
       add_unknown_fields(out, field->type(), member.value());
     }
@@ -145,7 +136,7 @@ void drop_fields(const describe::Type& type, void* value) {
 std::vector<std::string> doubtful_features(const describe::Type& type, const void* value) {
   std::vector<std::string> out;
   each_dropped_field(type, value, [&](const Treated& how, const describe::Type& of_field, const void* field) {
-    if (how.treatment == Treatment::doubtful && has_value(describe::to_json(of_field, field)))
+    if (how.treatment == Treatment::doubtful && core::migration::is_set(describe::to_json(of_field, field)))
       add_new(out, {std::string(how.feature)});
   });
   return out;

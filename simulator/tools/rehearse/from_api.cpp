@@ -8,6 +8,8 @@
 
 #include "agent/cli/json.hpp"
 #include "core/describe/json.hpp"
+#include "core/jobspec/traits.hpp"
+#include "core/migration/record_kinds.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/tools/rehearse/capture.hpp"
 #include "simulator/tools/rehearse/fields.hpp"
@@ -29,14 +31,9 @@ constexpr std::uint16_t status_not_found = 404;
 std::string check_provider_of(const model::Allocation& alloc) {
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
   if (group == nullptr) return "";
-  std::string out;
-  const auto read = [&](const std::vector<model::Service>& services) {
-    for (const model::Service& service : services)
-      if (!service.checks.empty()) out = service.provider == "nomad" ? "nomad" : "consul";
-  };
-  read(group->services);
-  for (const model::Task& task : group->tasks) read(task.services);
-  return out;
+  for (const model::Service& service : core::jobspec::all_services(*group))
+    if (!service.checks.empty()) return service.provider == "nomad" ? "nomad" : "consul";
+  return "";
 }
 
 // After the first error, the reader sends no more requests and returns empty values.
@@ -133,6 +130,7 @@ class ApiReader {
     JobRef job = job_of(cli::at(value, "Job"));
     value.as_object().erase("Job");
     value.as_object().erase("Metrics");
+    core::migration::kind_of_type(core::migration::alloc_record)->to_ours(value.as_object());
     out_.allocs.push_back(decoded<model::Allocation>(value, "allocation " + cli::text(value, "ID")));
     out_.allocs.back().job = std::move(job);
   }
@@ -203,6 +201,7 @@ class ApiReader {
     const Json self = get("/v1/agent/self", {}, "agent:read", If::allowed);
     const Json& server = cli::at(self, {"config", "Server"});
     if (!cli::truth(server, "Enabled") || cli::text(cli::at(self, {"config", "Region"})) != out_.region) {
+      out_.knows_heartbeats = false;
       out_.notes.assumptions.emplace_back(
           "The servers have the default settings, also for heartbeats. To use the cluster's actual settings, connect "
           "to a server in the "

@@ -73,6 +73,7 @@ Capture capture_of_state(const core::state::State& state, const core::server::Ar
     return true;
   });
   take_servers(out, voters);
+  out.knows_heartbeats = false;
   out.notes.assumptions.emplace_back(
       "All servers are up, any may be the leader, and they have the default settings, also for heartbeats. An archive "
       "does not record these facts.");

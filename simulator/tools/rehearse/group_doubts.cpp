@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/scheduler/feasibility.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/tools/rehearse/chains.hpp"
 #include "simulator/tools/rehearse/doubt_list.hpp"
@@ -39,6 +40,7 @@ class GroupDoubts {
                                                                    facts_.times.contains(key) &&
                                                                    (group.restarted == 0 || departures_.contains(key)))
         doubt_stored_values(group, awaited->second);
+      if (facts_.times.contains(key)) doubt_needs(group, traits);
       if (departures_.contains(key) && replica_.data.contains(key)) doubt_data(group);
     }
     std::move(doubts_).finish();
@@ -46,8 +48,6 @@ class GroupDoubts {
            " that fail their checks keep failing and are not counted. Their replacements pass.");
     if (reads_stored_values_)
       outcome_.assumptions.emplace_back("New instances can read the variables, keys and secrets that they need.");
-    assume(without_their_data_, "New instances of ", " work without the data of their predecessors.");
-    assume(without_their_services_, "The tasks of ", " keep running while a service that they use is gone.");
   }
 
  private:
@@ -99,7 +99,15 @@ class GroupDoubts {
         ((updates > 0 && !traits.updates_wait_for_checks) || (drains > 0 && !traits.drains_wait_for_checks)))
       doubts_.add(group, {"An instance of ", " may be stopped before the checks of the previous replacement pass."},
                   {.lowest = true});
+    if (traits.serves_unchecked && !times.is_stated)
+      doubts_.add_if_touching(
+          group,
+          {"No check tells when a new instance of ", " can answer. Add one, or state starts_in in a scenario file."},
+          {.lowest = updates + drains > group.before - group.lowest, .outages = true});
     const bool lost_a_node = departures_for(group, node_died) + departures_for(group, node_cut_off) > 0;
+    if (lost_a_node && !replica_.knows_heartbeats)
+      doubts_.add_if_touching(group, {"The heartbeat settings are unknown, so ", " may recover later."},
+                              {.outages = true});
     const bool was_stopped = !lost_a_node || updates + drains + group.restarted > 0;
     const Duration chance = rounds * (times.longer_start + (was_stopped ? times.longer_stop : Duration{})) +
                             (lost_a_node ? facts_.later_detection : Duration{}) + further_restarts(group, traits);
@@ -146,7 +154,7 @@ class GroupDoubts {
       else if (traits.has_checks)
         doubts_.add(group, {"The checks of ", may_fail}, fails);
       else
-        add_new(without_their_services_, {group.name()});
+        doubts_.add_if_touching(group, {"The tasks of ", may_fail}, fails);
     }
   }
 
@@ -162,16 +170,47 @@ class GroupDoubts {
                     {.recovery = true, .lowest = true, .outages = true});
   }
 
+  void doubt_needs(const GroupOutcome& group, const GroupTraits& traits) {
+    const Uncertainty fails{.recovery = true, .lowest = true, .outages = true};
+    for (const std::string& need : traits.new_needs)
+      if (!need.starts_with("nomadVar ") || !replica_.variable_paths)
+        doubts_.add_if_touching(group, {"The new version of ", " needs " + need + ", which may be missing."}, fails);
+    const JobRef job = facts_.state == nullptr ? nullptr : facts_.state->job(group.namespace_, group.job);
+    if (traits.attributes.empty() || job == nullptr || job->find_group(group.group) == nullptr) return;
+    const core::scheduler::JobRules job_rules(*job);
+    const core::scheduler::GroupRules group_rules(*job->find_group(group.group), false);
+    for (const std::string& attribute : traits.attributes) {
+      std::vector<std::string> refusing;
+      facts_.state->nodes("", [&](const core::state::Ref<model::Node>& node) {
+        if (node->ready() && (job->node_pool == "all" || job->node_pool == node->node_pool) &&
+            !node->attributes.contains(attribute) && job_rules.refuses(*node).empty() &&
+            group_rules.refuses(*node).empty())
+          refusing.push_back(node->name);
+        return true;
+      });
+      std::ranges::sort(refusing);
+      if (!refusing.empty())
+        doubts_.add(
+            group,
+            {"New instances of ", fmt::format(" may fail on {}, for lack of {}.", list_text(refusing), attribute)},
+            fails);
+    }
+  }
+
   void doubt_data(const GroupOutcome& group) {
     for (const Departure* const departure : departures_.at(group_key_of(group))) {
       for (const LocalData& data : replica_.data.at(group_key_of(group))) {
+        if (group.count == 0)
+          doubts_.add_if_touching(group,
+                                  {"", " is removed, and no other group is known to take over " + data.what + '.'},
+                                  {.placement = true});
         if (departure->successor == nullptr || !is_separated(*departure, data)) continue;
+        const DoubtList::Sentence sentence{"A new instance of ",
+                                           fmt::format(" starts on another node, without the data of {}.", data.what)};
         if (data.kind == LocalData::Kind::host_volume)
-          doubts_.add(
-              group, {"A new instance of ", fmt::format(" starts on another node, without the data of {}.", data.what)},
-              {.recovery = true});
+          doubts_.add(group, sentence, {.recovery = true});
         else
-          add_new(without_their_data_, {group.name()});
+          doubts_.add_if_touching(group, sentence, {.recovery = true});
       }
     }
   }
@@ -185,8 +224,6 @@ class GroupDoubts {
   std::vector<const GroupOutcome*> providers_;  // the groups with services whose instances changed
   std::vector<std::string> with_failing_checks_;
   bool reads_stored_values_ = false;
-  std::vector<std::string> without_their_data_;
-  std::vector<std::string> without_their_services_;
 };
 
 }  // namespace

@@ -16,6 +16,7 @@ struct RunFacts {
   const std::map<GroupKey, UsedTimes>& times;  // of the groups that started or restarted a task
   Duration later_detection{};                  // how much later the servers might have noticed a lost node
   bool variables_changed = false;
+  const core::state::State* state = nullptr;  // at the end
 };
 
 /// Adds doubts with their scopes, and assumptions. `outcome` must still contain all groups, and its expectations must

@@ -18,15 +18,9 @@
 namespace simulator::rehearse {
 namespace {
 
-// The kinds of records that have no effect on a rehearsal. The reader's notes begin with these words.
-constexpr std::array<std::string_view, 8> irrelevant_records{"ACL",
-                                                             "JobSubmission",
-                                                             "ScalingEvents",
-                                                             "Variables",
-                                                             "WrappedRootKeys",
-                                                             "RootKeyMeta",
-                                                             "VaultAccessor",
-                                                             "ServiceIdentityTokenAccessor"};
+// The beginnings of the names of records that have no effect on a rehearsal.
+constexpr std::string_view irrelevant_records[] = {"ACL", "JobSubmission", "ScalingEvents", "Variables",
+                                                   "WrappedRootKeys"};
 
 // Nomad writes meta.json first. Returns an empty string if another file comes first.
 std::string leading_meta_json(const core::server::PackedBytes& bytes) {
@@ -74,9 +68,10 @@ void infer_failing_checks(Capture& capture) {
 
 void doubt_what_is_missing(Capture& capture, const core::migration::NomadState& read) {
   std::vector<std::string> missing;
-  for (const std::string& note : read.left_behind)
-    if (std::ranges::none_of(irrelevant_records, [&](std::string_view kind) { return note.starts_with(kind); }))
-      missing.push_back(fmt::format("\"{}\"", note));
+  for (const core::migration::Loss& loss : read.losses)
+    if (loss.kind != "derived-tokens" &&
+        std::ranges::none_of(irrelevant_records, [&](std::string_view name) { return loss.record.starts_with(name); }))
+      missing.push_back(fmt::format("\"{}\"", loss.text));
   read.state.allocs("", [&](const core::state::Ref<model::Allocation>& alloc) {
     if (alloc->job == nullptr && !alloc->client_terminal())
       missing.push_back(fmt::format("the job of allocation {}", alloc->name));
@@ -114,6 +109,7 @@ std::vector<std::string> voters_in_nomad_archive(const core::server::PackedBytes
 
 void complete_nomad_capture(Capture& capture, const core::migration::NomadState& read) {
   capture.hashicorp_version = version_of_latest_client(capture);
+  capture.lacks_check_results = true;
   restore_stored_jobs(capture);
   infer_failing_checks(capture);
   doubt_what_is_missing(capture, read);

@@ -8,13 +8,19 @@
 
 #include <fmt/format.h>
 
+#include "core/describe/json.hpp"
 #include "core/jobspec/nomad_form.hpp"
 #include "core/jobspec/support.hpp"
+#include "core/jobspec/traits.hpp"
+#include "core/migration/releases.hpp"
 #include "simulator/report/story.hpp"
+#include "simulator/tools/rehearse/doubt_list.hpp"
 #include "simulator/tools/rehearse/plot.hpp"
 
 namespace simulator::rehearse {
 namespace {
+
+using core::migration::OldBehaviour;
 
 // What happened to one group in a run.
 struct GroupHistory {
@@ -28,12 +34,12 @@ struct GroupHistory {
   bool is_updated = false;
   bool is_scaled_in = false;
   bool changes_disk_in_place = false;
+  bool changes_preferences = false;    // its spread or affinity
   bool has_open_deployment = false;    // a deployment was under way at some time, or the current one had failed
   bool has_failed_deployment = false;  // one failed during the run
   // Facts about the whole run.
   bool nodes_arrived = false;  // a node joined, returned or became eligible while other jobs waited for room
   bool has_ineligible_nodes = false;
-  bool changed_leader = false;
   bool ends_leaderless = false;
 
   bool is(std::string_view type) const { return seen->type == type; }
@@ -48,6 +54,7 @@ struct NomadDifference {
   Weight weight;
   bool (*touches)(const GroupHistory& group);
   std::string_view sentence;  // {} stands for the groups that it touches
+  std::optional<OldBehaviour> only_with{};
 };
 
 bool has_sticky_volume(const model::TaskGroup& group) {
@@ -114,6 +121,20 @@ constexpr NomadDifference nomad_differences[] = {
     {NomadDifference::Weight::doubt,
      [](const GroupHistory& group) { return group.needs_servers && group.ends_leaderless; },
      "HashiCorp's Nomad fails the tasks of {} after some minutes if their templates cannot read from a server."},
+    {NomadDifference::Weight::doubt, [](const GroupHistory& group) { return group.is("system") && group.is_updated; },
+     "This release of HashiCorp's Nomad may update {} without waiting for health, so all instances may be down at "
+     "once.",
+     OldBehaviour::updates_system_jobs_blindly},
+    {NomadDifference::Weight::doubt,
+     [](const GroupHistory& group) { return group.lost_a_node && group.spec->prevent_reschedule_on_lost; },
+     "This release of HashiCorp's Nomad follows prevent_reschedule_on_lost, and does not replace {}.",
+     OldBehaviour::follows_old_disconnect_keys},
+    {NomadDifference::Weight::doubt, [](const GroupHistory& group) { return group.changes_preferences; },
+     "This release of HashiCorp's Nomad replaces the instances of {} when a spread or an affinity changes.",
+     OldBehaviour::replaces_for_new_preferences},
+    {NomadDifference::Weight::doubt, [](const GroupHistory& group) { return group.is("batch") && group.is_drained; },
+     "This release of HashiCorp's Nomad has other rules for running {} again after a drain.",
+     OldBehaviour::drains_batch_jobs_differently},
     {NomadDifference::Weight::assumption,
      [](const GroupHistory& group) { return group.is_updated && group.seen->lost > 0; },
      "HashiCorp's Nomad replaces the same instances of {}. It may choose other nodes, because it counts the old "
@@ -121,10 +142,17 @@ constexpr NomadDifference nomad_differences[] = {
     {NomadDifference::Weight::assumption,
      [](const GroupHistory& group) { return group.is("sysbatch") && group.lost_a_node; },
      "The lost run of {} ends. In HashiCorp's Nomad it stays \"running\", which blocks prohibit_overlap."},
-    {NomadDifference::Weight::assumption,
-     [](const GroupHistory& group) { return group.changed_leader && group.seen->runs_below_count > 0; },
-     "HashiCorp's Nomad replaces a leader as quickly as shown. A few seconds more would delay the recovery of {}."},
+
 };
+
+boost::json::array preferences_of(const model::Job& job, const model::TaskGroup& group) {
+  using core::describe::to_json;
+  boost::json::array out{to_json(job.spreads), to_json(job.affinities), to_json(group.spreads),
+                         to_json(group.affinities)};
+  for (const model::Task& task : group.tasks)
+    if (!task.affinities.empty()) out.push_back(to_json(task.affinities));
+  return out;
+}
 
 // Derives each group's history from the states before and after a run.
 class HistoryReader {
@@ -139,7 +167,6 @@ class HistoryReader {
         whole_run_.nodes_arrived && std::ranges::any_of(outcome.groups, [](const GroupOutcome& group) {
           return group.type != "system" && (group.no_room > 0 || group.before < group.count);
         });
-    whole_run_.changed_leader = outcome.leaderless_for > Duration{} && outcome.runs_without_leader == 0;
     whole_run_.ends_leaderless = outcome.runs_without_leader > 0;
   }
 
@@ -160,6 +187,7 @@ class HistoryReader {
     if (out.is_updated && old_spec->ephemeral_disk && out.spec->ephemeral_disk)
       out.changes_disk_in_place =
           seen.lost == 0 && old_spec->ephemeral_disk->sticky != out.spec->ephemeral_disk->sticky;
+    out.changes_preferences = out.is_updated && preferences_of(*old, *old_spec) != preferences_of(*job, *out.spec);
     if (out.is_updated && out.is("service"))
       after_.job_versions(seen.namespace_, seen.job, [&](const JobRef& version) {
         const model::TaskGroup* const spec =
@@ -217,8 +245,9 @@ class HistoryReader {
 
 // A template from a file may read anything.
 bool template_needs_servers(const model::Template& written) {
-  return !written.once && (written.embedded_tmpl.empty() || written.embedded_tmpl.contains("nomadService") ||
-                           written.embedded_tmpl.contains("nomadVar"));
+  return !written.once && (written.embedded_tmpl.empty() ||
+                           core::jobspec::reads_of(written).calls_any(
+                               "nomadService nomadServices nomadVar nomadVarExists nomadVarList nomadVarListSafe"));
 }
 
 }  // namespace
@@ -226,10 +255,14 @@ bool template_needs_servers(const model::Template& written) {
 NomadRules::NomadRules(const Capture& capture) : version_(capture.hashicorp_version) {
   if (version_.empty()) return;
   for (const JobRef& job : capture.jobs)
-    for (const model::TaskGroup& group : job->task_groups)
+    for (const model::TaskGroup& group : job->task_groups) {
       for (const model::Task& task : group.tasks)
         if (std::ranges::any_of(task.templates, template_needs_servers))
           needing_servers_.emplace(job->namespace_, job->id, group.name);
+      for (const model::Service& service : core::jobspec::all_services(group))
+        if (!service.checks.empty() && (capture.lacks_check_results || service.provider != "nomad"))
+          with_unread_checks_.emplace(job->namespace_, job->id, group.name);
+    }
 }
 
 bool NomadRules::has_stopped(const model::Allocation& alloc) const {
@@ -240,12 +273,12 @@ void NomadRules::add_differences(const Replica& replica, const Plot& plot, const
                                  const core::state::State& after, Outcome& outcome) const {
   if (version_.empty()) return;
   outcome.assumptions.push_back(fmt::format(
-      "The cluster runs HashiCorp's Nomad {}. It acts like this program, except where a line says otherwise; "
-      "the known differences are those of Nomad 2.0.",
+      "The cluster runs HashiCorp's Nomad {}. It acts like this program, except where a line says otherwise.",
       version_));
   std::set<GroupKey> failing;
   for (const std::string& id : replica.failing)
     if (const auto alloc = before.alloc(id)) failing.emplace(alloc->namespace_, alloc->job_id, alloc->task_group);
+  DoubtList doubts(plot, outcome);
   const HistoryReader reader(before, after, outcome);
   std::map<std::size_t, std::vector<std::string>> touched;  // the groups' names, by row
   for (const GroupOutcome& seen : outcome.groups) {
@@ -254,8 +287,19 @@ void NomadRules::add_differences(const Replica& replica, const Plot& plot, const
     group.has_failing_checks = failing.contains({seen.namespace_, seen.job, seen.group});
     group.needs_servers = needing_servers_.contains({seen.namespace_, seen.job, seen.group});
     for (std::size_t row = 0; row < std::size(nomad_differences); ++row)
-      if (nomad_differences[row].touches(group)) touched[row].push_back(seen.name());
+      if (const auto& only = nomad_differences[row].only_with;
+          (!only || core::migration::has_behaviour(version_, *only)) && nomad_differences[row].touches(group))
+        touched[row].push_back(seen.name());
+    if (seen.is_affected() && with_unread_checks_.contains(group_key_of(seen)))
+      doubts.add_if_touching(
+          seen, {"HashiCorp's Nomad does not tell whether the checks of ", " pass now, so fewer instances may serve."},
+          {.lowest = true});
+    if (outcome.leaderless_for > Duration{} && seen.runs_below_count > 0)
+      doubts.add_if_touching(
+          seen, {"HashiCorp's Nomad may need some seconds more to replace a leader, and so to recover ", "."},
+          {.delay = std::chrono::seconds(10)});
   }
+  std::move(doubts).finish();
   // No difference decides whether a leader remains.
   DoubtScope scope{.expectations = {plot.scenario.file}};
   for (const Expected& expected : plot.expectations)
@@ -276,7 +320,8 @@ JobRef as_submitted_to_nomad(const JobRef& submitted, Capture& capture) {
   const model::Job stored = core::jobspec::in_nomad_form(job);
   for (std::size_t i = 0; i < job.task_groups.size(); ++i) {
     model::TaskGroup& group = job.task_groups[i];
-    if (group.max_client_disconnect)
+    if (group.max_client_disconnect &&
+        !core::migration::has_behaviour(capture.hashicorp_version, OldBehaviour::follows_old_disconnect_keys))
       add_new(capture.notes.doubts,
               {fmt::format("HashiCorp's Nomad ignores max_client_disconnect in job {}.", job.id)});
     group.constraints = stored.task_groups[i].constraints;

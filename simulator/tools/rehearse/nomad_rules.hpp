@@ -1,4 +1,4 @@
-// The copy of a cluster always runs this program. This file knows where HashiCorp's Nomad 2.0 would act differently,
+// The copy of a cluster always runs this program. This file knows where HashiCorp's Nomad would act differently,
 // and says so in the outcome of each run that a difference touches. docs/operating/rehearse-nomad.md lists them.
 #pragma once
 
@@ -32,6 +32,7 @@ class NomadRules {
  private:
   std::string version_;
   std::set<GroupKey> needing_servers_;  // groups with a template that reads from the servers
+  std::set<GroupKey> with_unread_checks_;
 };
 
 /// Returns a canonical job with the constraints that Nomad's servers imply. Adds a doubt to `capture` if they would

@@ -127,13 +127,29 @@ void Observer::look() {
     GroupOutcome& seen = group.seen;
     seen.lowest = std::min(seen.lowest, seen.after);
     group.highest = std::max(group.highest, seen.after);
-    seen.ends_below_count = seen.after < std::min(seen.count, group.highest) && seen.stays_up();
+    seen.ends_below_count = seen.stays_up() && seen.after < seen.count &&
+                            (seen.after < group.highest || has_lost_instances_in_a_shift(seen));
     if (seen.serving.back().instances != seen.after) {
       if (seen.serving.back().at != elapsed()) seen.serving.push_back({elapsed()});
       seen.serving.back().instances = seen.after;
     }
     if (seen.ends_below_count) seen.below_count_for += passed;
   }
+}
+
+// A new version may rename a group, or shift instances to another. The job must then keep its total.
+bool Observer::has_lost_instances_in_a_shift(const GroupOutcome& growing) const {
+  GroupOutcome total;
+  bool has_shrunk = false;
+  for (auto one = groups_.lower_bound({growing.namespace_, growing.job, ""}); one != groups_.end(); ++one) {
+    const GroupOutcome& seen = one->second.seen;
+    if (seen.namespace_ != growing.namespace_ || seen.job != growing.job) break;
+    has_shrunk = has_shrunk || seen.count < seen.before;
+    total.count += seen.count;
+    total.before += seen.before;
+    total.after += seen.after;
+  }
+  return has_shrunk && total.after < std::min(total.count, total.before);
 }
 
 void Observer::look_at_leader() {

@@ -56,6 +56,7 @@ class Observer final : public io_sim::Watcher {
   };
 
   Group& group_of(const GroupKey& key);
+  bool has_lost_instances_in_a_shift(const GroupOutcome& growing) const;
   void look_at_leader();
   void look_at_jobs();
   void look_at_nodes();

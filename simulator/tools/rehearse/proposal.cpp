@@ -5,24 +5,18 @@
 #include <set>
 #include <utility>
 
+#include "core/jobspec/traits.hpp"
 #include "core/scheduler/feasibility.hpp"
 #include "simulator/scenario/plugins.hpp"
 
 namespace simulator::rehearse {
 namespace {
 
+using core::jobspec::all_constraints;
 using Placement = GroupChange::Placement;
 
 constexpr std::size_t smallest_safe_cluster = 3;
 constexpr std::int64_t max_spares = 10'000;
-
-// Returns the constraints of the group, its job and its tasks.
-std::vector<model::Constraint> all_constraints(const model::Job& job, const model::TaskGroup& group) {
-  std::vector<model::Constraint> out = job.constraints;
-  out.insert(out.end(), group.constraints.begin(), group.constraints.end());
-  for (const model::Task& task : group.tasks) out.insert(out.end(), task.constraints.begin(), task.constraints.end());
-  return out;
-}
 
 bool node_meets(const model::Node& node, const model::Constraint& rule) {
   return core::scheduler::looks_at_allocations(rule) ||
@@ -56,7 +50,7 @@ bool Proposal::grow(const Outcome& outcome) {
     if (const std::int32_t least = least_of(group, outcome); group.lowest < least && !did_not_fit) {
       if (group.restarted > 0 && group.before - group.lost >= least)
         calm_restarts(group, subject.key);
-      else if (group.type == "service" && group.preempted == 0)
+      else if (group.type == "service" && group.preempted == 0 && core::jobspec::sign_of_state(subject.group).empty())
         keep_instances(group, subject.key, least);
     }
     // With enough room, nothing is preempted.
@@ -209,6 +203,7 @@ model::Node Proposal::spare_for(const Subject& subject, model::Node like) const 
 
 // Lifts the limits that tie the group to the site. Returns false if there are none.
 bool Proposal::lift_limits(const Subject& subject, const model::Node& spare) {
+  if (!core::jobspec::sign_of_state(subject.group).empty()) return false;
   const model::Node& original = *std::ranges::find(capture_.nodes, spare.id, &model::Node::id);
   const model::Node copy = node_like(spare, 1);
   GroupChange change = change_.groups.contains(subject.key) ? change_.groups.at(subject.key) : GroupChange{};

@@ -19,6 +19,7 @@
 #include "simulator/tools/commands/reporting.hpp"
 #include "simulator/tools/rehearse/chains.hpp"
 #include "simulator/tools/rehearse/chance_doubts.hpp"
+#include "simulator/tools/rehearse/doubt_list.hpp"
 #include "simulator/tools/rehearse/group_doubts.hpp"
 
 namespace simulator::rehearse {
@@ -147,7 +148,6 @@ bool Rehearsal::run_for(Duration span) {
   if (violation_) return false;
   try {
     world_.run_until(world_.now() + span);
-    violation_ = watch_.violation();
   } catch (const std::exception& failed) {
     violation_ = checkers::Violation{"CHECK", world_.now(), failed.what()};
   }
@@ -257,6 +257,10 @@ void Rehearsal::add_doubts(Outcome& outcome) const {
   if (violation_)
     outcome.doubts.push_back(fmt::format("The run ended early, because the invariant {} failed: {}",
                                          violation_->invariant, violation_->what));
+  if (const auto& rule = watch_.violation()) {
+    outcome.doubts.push_back(fmt::format("The invariant {} failed in the copy: {}", rule->invariant, rule->what));
+    outcome.doubt_scopes.push_back({outcome.doubts.back(), {}});
+  }
   add_new(outcome.doubts, replica_.doubts);
   add_new(outcome.doubts, plot_.doubts);
   std::vector<std::string> fewer;
@@ -308,6 +312,39 @@ void Rehearsal::doubt_early_end(Outcome& outcome) const {
           rollout.job));
 }
 
+// Whether the group is below its count only because instances are still starting, or their loss is not noticed yet.
+bool Rehearsal::is_recovering(const GroupOutcome& group) const {
+  if (!group.stays_up() || group.after >= group.count || !cluster_.established_leader()) return false;
+  std::int32_t hopeful = 0;
+  observer_->state().allocs_of_job(group.namespace_, group.job, [&](const core::state::Ref<model::Allocation>& alloc) {
+    const auto has_restarted = [](const auto& task) { return task.second.restarts > 0; };
+    if (alloc->task_group == group.group && !alloc->terminal() &&
+        alloc->client_status != model::ClientStatus::unknown && !replica_.failing.contains(alloc->id) &&
+        !replica_.nomad.has_stopped(*alloc) && std::ranges::none_of(alloc->task_states, has_restarted))
+      ++hopeful;
+    return true;
+  });
+  return hopeful >= group.count;
+}
+
+// What is still under way when the time is up has not failed. It is judged as if it succeeded now, and gets a doubt.
+void Rehearsal::judge_what_has_ended(Outcome& outcome) const {
+  Outcome at_best = outcome;
+  for (Rollout& rollout : at_best.rollouts)
+    if (rollout.status == "running") rollout.status = "successful";
+  for (GroupOutcome& group : at_best.groups)
+    if (is_recovering(group)) group.after = group.count;
+  judge(plot_.expectations, at_best);
+  outcome.error = at_best.error;
+  outcome.failed = at_best.failed;
+  DoubtList doubts(plot_, outcome);
+  for (const GroupOutcome& group : outcome.groups)
+    if (is_recovering(group))
+      doubts.add_if_touching(group, {"The rehearsal ends while ", " is recovering. Use a longer -for."},
+                             {.recovery = true});
+  std::move(doubts).finish();
+}
+
 // A node may be lost at any moment between two heartbeats, whose interval is random too.
 Duration Rehearsal::later_detection() const {
   const Duration latest = longest_heartbeat(cluster_) + cluster_.plan(0).config->server.heartbeat_grace;
@@ -353,14 +390,17 @@ Outcome Rehearsal::play(const std::vector<Entry>& more) {
   add_new(out.assumptions, task_script_.assumptions());
   add_doubts(out);
   doubt_early_end(out);
-  replica_.nomad.add_differences(replica_, plot_, before, observer_->state(), out);
-  judge(plot_.expectations, out);
+  judge_what_has_ended(out);
   std::vector<std::string> unmet = expectations.missing();
   if (expectations.fallen()) unmet.insert(unmet.begin(), *expectations.fallen());
   if (director.failed_command()) unmet.push_back(*director.failed_command());
   if (!unmet.empty()) out.failed.push_back({scenario_.file, unmet.front()});
-  add_group_doubts(replica_, plot_,
-                   {departures, task_script_.used_times(), later_detection(), observer_->variables_changed()}, out);
+  if (violation_) out.failed.clear();
+  replica_.nomad.add_differences(replica_, plot_, before, observer_->state(), out);
+  add_group_doubts(
+      replica_, plot_,
+      {departures, task_script_.used_times(), later_detection(), observer_->variables_changed(), &observer_->state()},
+      out);
   add_chance_doubts(replica_, plot_, before, observer_->state(), out);
   for (const Rollout& rollout : out.rollouts) {
     if (rollout.status != "not registered") continue;

@@ -36,12 +36,14 @@ class Rehearsal {
   std::string restore();
   /// Sends an API request. Returns an error message, or an empty string on success.
   std::string ask(const std::string& target, std::string body);
-  /// Returns false if an invariant fails before `span` has elapsed.
+  /// Returns false if the simulator itself fails. A failed rule does not stop the run, which is measured on the hosts.
   bool run_for(Duration span);
   void committed(const checkers::Commit& commit);
   void begin_own_steps(Story& story, std::vector<Rollout>& rollouts);
   void add_doubts(Outcome& outcome) const;
   void doubt_early_end(Outcome& outcome) const;
+  bool is_recovering(const GroupOutcome& group) const;
+  void judge_what_has_ended(Outcome& outcome) const;
   Duration later_detection() const;
 
   const Replica& replica_;

@@ -101,6 +101,8 @@ Trial try_change(const RemedySearch& search, const SurveyedLoss& loss, const Sit
   if (out.harm.empty() && lost_data_text(loss.outcome).empty()) out.harm = lost_data_text(*outcome);
   if (!out.harm.empty()) return out;
   remedy.changes = instructions_of(change, site, search.capture);
+  remedy.adds_instances =
+      std::ranges::any_of(change.groups, [](const auto& one) { return one.second.count.has_value(); });
   remedy.doubts = outcome->doubts;
   // The change itself starts instances, and is meant to have settled.
   std::erase_if(remedy.doubts, [](const std::string& doubt) { return doubt.contains("are being started"); });

@@ -310,6 +310,7 @@ void add_open_work(Replica& out, const Capture& capture, const Summaries& summar
 
 Replica::Replica(const Capture& capture, const std::string& rack_key, bool reads_variables)
     : taken(capture.taken), times(capture.allocs), risks(quorum_risks(capture, rack_key)), nomad(capture) {
+  knows_heartbeats = capture.knows_heartbeats;
   stand_ins.set_reads_variables(reads_variables);
   variable_paths = capture.variable_paths;
   add_settings(*this, capture);

@@ -63,6 +63,7 @@ struct Replica {
   std::set<GroupKey> unsettled;  // see unsettled_groups()
   NomadRules nomad;
   std::set<std::string> known_configs;  // config_text_of() the running tasks of external drivers
+  bool knows_heartbeats = true;
 };
 
 /// Returns a new node with the hardware, attributes and metadata of `like`. The node is ineligible until the warm-up

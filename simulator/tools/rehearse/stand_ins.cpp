@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <iterator>
 
 #include "core/client/node/node.hpp"
 #include "core/jobspec/canonicalize.hpp"
+#include "core/jobspec/traits.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/tools/rehearse/fields.hpp"
@@ -41,29 +43,27 @@ std::vector<std::string> features_left_out(const model::TaskGroup& group) {
   return out;
 }
 
-template <class Predicate>
-bool any_check(const model::TaskGroup& group, Predicate predicate) {
-  const auto has_one = [&](const auto& owner) {
-    return std::ranges::any_of(
-        owner.services, [&](const model::Service& service) { return std::ranges::any_of(service.checks, predicate); });
-  };
-  return has_one(group) || std::ranges::any_of(group.tasks, has_one);
-}
-
 bool ignores_a_check(const model::TaskGroup& group) {
-  return any_check(group, [](const model::ServiceCheck& check) { return check.on_update == "ignore"; });
+  return std::ranges::count(core::jobspec::all_checks(group), "ignore", &model::ServiceCheck::on_update) > 0;
 }
 
 void add_traits(GroupTraits& into, const model::TaskGroup& group) {
   into.has_checks |= has_checks(group);
+  into.serves_unchecked |= core::jobspec::serves_unchecked(group);
   into.updates_wait_for_checks &= health_includes_checks(group);
   into.drains_wait_for_checks &= !ignores_a_check(group) && (!group.migrate || group.migrate->health_check == "checks");
   if (group.update && health_includes_checks(group))
     into.start_limit = std::max(into.start_limit.value_or(Duration{}), group.update->healthy_deadline);
   for (const model::Task& task : group.tasks) {
     into.pulls_images |= task.driver == "docker" || task.driver == "podman";
-    for (const model::Template& one : task.templates)
+    for (const model::Template& one : task.templates) {
       if (restarts_task(one)) into.restart_splay = std::max(into.restart_splay, one.splay);
+      into.needs.merge(core::jobspec::reads_of(one).awaited_values);
+    }
+    for (const model::Secret& secret : task.secrets) into.needs.insert(fmt::format("secret \"{}\"", secret.path));
+    for (const core::jobspec::Permission& one : core::jobspec::permissions_of(task))
+      one.attribute.empty() ? into.needs.insert("the driver setting " + one.key)
+                            : into.attributes.insert(one.attribute);
   }
 }
 
@@ -102,9 +102,7 @@ std::size_t JobStandIns::revision_of(const JobRef& real, const model::TaskGroup&
   return known.size() - 1;
 }
 
-bool has_checks(const model::TaskGroup& group) {
-  return any_check(group, [](const model::ServiceCheck&) { return true; });
-}
+bool has_checks(const model::TaskGroup& group) { return !core::jobspec::all_checks(group).empty(); }
 
 bool health_includes_checks(const model::TaskGroup& group) {
   return !has_checks(group) || (group.update && group.update->health_check == "checks" && !ignores_a_check(group));
@@ -140,6 +138,12 @@ void JobStandIns::note(const model::Job& real) {
 }
 
 JobRef JobStandIns::of(const JobRef& real, bool fails) {
+  for (const model::TaskGroup& group : real->task_groups) {
+    GroupTraits submitted;
+    add_traits(submitted, group);
+    GroupTraits& known = traits_[{real->namespace_, real->id, group.name}];
+    std::ranges::set_difference(submitted.needs, known.needs, std::inserter(known.new_needs, known.new_needs.end()));
+  }
   note(*real);
   return copy_of(real, fails);
 }

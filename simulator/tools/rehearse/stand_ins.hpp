@@ -29,6 +29,11 @@ struct GroupTraits {
   bool pulls_images = false;
   std::optional<Duration> start_limit;  // an instance that takes longer to start would fail its deployment
   Duration restart_splay{};             // the longest of its restarting templates
+  bool serves_unchecked = false;
+  std::set<std::string> attributes{};  // that are "true" on the nodes which allow its tasks
+  /// What its tasks need and the cluster does not show, such as a secret. Only a submitted version has the new ones.
+  std::set<std::string> needs{};
+  std::set<std::string> new_needs{};
 };
 
 /// Whether an allocation's health in a deployment tells that all its checks pass.

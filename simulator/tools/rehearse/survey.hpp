@@ -22,8 +22,9 @@ struct Remedy {
   std::vector<std::string> tried;    // the largest set of changes that was rehearsed in vain
   std::vector<std::string> doubts;   // of the rehearsal of `changes`
   std::uint32_t trials = 0;          // how many sets of changes were rehearsed
+  bool adds_instances = false;
 };
-BOOST_DESCRIBE_STRUCT(Remedy, (), (changes, remains, tried, doubts, trials))
+BOOST_DESCRIBE_STRUCT(Remedy, (), (changes, remains, tried, doubts, trials, adds_instances))
 
 struct SurveyedLoss {
   std::string what;  // "node n7", "rack r3", "datacenter dc1", "server s1.global"

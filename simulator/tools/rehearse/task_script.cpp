@@ -53,6 +53,7 @@ Duration TaskScript::start_time(const model::Allocation& alloc, const model::Tas
   const bool is_prestart = task.lifecycle && task.lifecycle->hook == "prestart";
   if (task.lifecycle && !is_prestart) return out;
   UsedTimes& used = used_times_[group_key_of(alloc)];
+  used.is_stated = false;
   const bool must_finish = is_prestart && !task.lifecycle->sidecar;
   used.has_unknown_start |= own.starts.empty() || (must_finish && own.runs.empty()) ||
                             (!task.lifecycle && traits.has_checks && !own.includes_checks);

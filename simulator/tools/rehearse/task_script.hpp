@@ -18,6 +18,7 @@ struct UsedTimes {
   bool has_unknown_pull = false;
   Duration longer_start{};  // than in the run, if a start takes a quarter longer than the slowest recorded one
   Duration longer_stop{};   // likewise; without a record, the task may take its `kill_timeout`
+  bool is_stated = true;    // a scenario file gives the start times
 };
 
 class TaskScript {

@@ -30,7 +30,8 @@ std::optional<Duration> time_to_pass_checks(const model::Allocation& alloc, cons
     const auto first = std::ranges::find(task.events, "Started", &model::TaskEvent::type);
     started = std::max(started, first == task.events.end() ? task.started_at : core::WallTime{first->time});
   }
-  if (status->timestamp < started) return std::nullopt;
+  // An upgrade of Nomad judges the health of old system allocations for the first time.
+  if (status->timestamp < started || status->timestamp - started > group.update->healthy_deadline) return std::nullopt;
   // Without a deployment, the health was judged for a migration.
   const Duration min_healthy_time =
       alloc.deployment_id.empty() && group.migrate ? group.migrate->min_healthy_time : group.update->min_healthy_time;

@@ -137,6 +137,7 @@ std::string limits_text(const Remedy& remedy) {
   else if (!remedy.remains.empty())
     parts.push_back(
         fmt::format("{}: {}.", remedy.changes.empty() ? "No known change helps" : "What remains", remedy.remains));
+  if (remedy.adds_instances) parts.emplace_back("Raise a count only if the program keeps no state of its own.");
   if (!remedy.doubts.empty()) parts.push_back("Unproven: " + remedy.doubts.front());
   return agent::cli::join(parts, " ");
 }

@@ -60,18 +60,23 @@ json::object finding_json(const core::model::Job& job, const Finding& finding) {
 
 int Answer::exit_code() const {
   const auto has = [&](Finding::Level level) { return std::ranges::count(findings, level, &Finding::level) > 0; };
-  if (has(Finding::Level::failed) || !trial.result.violations.empty()) return commands::exit_fell;
-  const bool is_unproven = has(Finding::Level::unproven) || trial.result.unproven() || !request.doubts.empty();
+  if (has(Finding::Level::failed)) return commands::exit_fell;
+  const bool is_unproven = has(Finding::Level::unproven) || trial.result.unproven() || !request.doubts.empty() ||
+                           !trial.result.violations.empty();
   return is_unproven ? commands::exit_uncovered : commands::exit_held;
 }
 
 std::string Answer::text(bool with_assumptions) const {
   std::string out;
-  for (const Finding& finding : findings)
+  std::vector<Finding> ordered = findings;
+  std::ranges::stable_sort(ordered, {}, &Finding::is_of_single_instance);
+  for (const Finding& finding : ordered)
     out += printed_line(
         fmt::format("{:<9}{}: {}", name_of(finding.level), name_of(finding.step), sentence_of(request.job, finding)));
+  if (!ordered.empty() && ordered.back().is_of_single_instance && ordered.back().level == Finding::Level::failed)
+    out += "note     one instance is down while it is replaced; --accept-single-instance makes that a warning\n";
   for (const checkers::Violation& violation : trial.result.violations)
-    out += printed_line(fmt::format("{:<9}the simulator's rule {} at {}: {}", name_of(Finding::Level::failed),
+    out += printed_line(fmt::format("{:<9}the simulator's rule {} at {}: {}", name_of(Finding::Level::unproven),
                                     violation.invariant, time_text(violation.at), violation.what));
   for (const std::string& doubt : request.doubts)
     out += printed_line(fmt::format("{:<9}{}", name_of(Finding::Level::unproven), doubt));

@@ -3,11 +3,13 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <array>
 
 #include "core/describe/text.hpp"
+#include "core/model/kept_data.hpp"
 #include "core/scheduler/constraint.hpp"
 #include "io-sim/world.hpp"
-#include "simulator/tools/try/job_traits.hpp"
+#include "simulator/scenario/needs/job_traits.hpp"
 
 namespace simulator::trial {
 namespace {
@@ -52,7 +54,7 @@ Blame blame_for_placement(const Evidence& seen, const std::string& failure) {
     const std::string text = fmt::format("{} {} {}", one.l_target, one.operand, one.r_target);
     if (core::scheduler::Target(one.l_target).is_unique() && !core::scheduler::looks_at_allocations(one) &&
         !seen.step.node.empty())
-      return {"pinned", fmt::format(R"(the constraint "{}" allows no other node)", text), "allow a second node"};
+      return {"pinned", fmt::format(R"(the constraint "{}" allows no other node)", text), ""};
   }
   for (const model::Port& port : ports_of(seen.group))
     if (port.value > 0 && failure.contains("port collision") && failure.contains(std::to_string(port.value)))
@@ -64,7 +66,7 @@ Blame blame_for_placement(const Evidence& seen, const std::string& failure) {
   if (const auto* const volume = find_volume(seen.group, has_single_writer);
       volume != nullptr && failure.contains("CSI"))
     return {"single_node_volume", fmt::format(R"(the volume "{}" is {})", volume->source, volume->access_mode),
-            seen.step.node.empty() ? "set per_alloc, or a multi-node access_mode" : ""};
+            seen.step.node.empty() ? "run one instance, or give each its own volume with per_alloc" : ""};
   return {"unplaced", "no node fits: " + failure, ""};
 }
 
@@ -75,13 +77,13 @@ Blame blame_for_single_instance(const Evidence& seen) {
   if (replacement != nullptr)
     return {"no_overlap",
             "start_before_stop could not overlap the instances: " + replacement->alloc->handover->obstacle, ""};
-  if (const auto* const volume = find_volume(seen.group, has_single_writer))
-    return {"count_one", fmt::format(R"(count = 1, and the volume "{}" is {})", volume->source, volume->access_mode),
-            ""};
+  // Only a web service is likely to be made for several instances.
+  if (std::ranges::count(core::jobspec::all_checks(seen.group), "http", &model::ServiceCheck::type) == 0)
+    return {"count_one", "count = 1", ""};
   const char* const other_way = seen.step.kind == Step::Kind::update  ? " or update.start_before_stop"
                                 : seen.step.kind == Step::Kind::drain ? " or migrate.start_before_stop"
                                                                       : "";
-  return {"count_one", "count = 1", fmt::format("set count = 2{}", other_way)};
+  return {"count_one", "count = 1", fmt::format("if it keeps no state of its own, set count = 2{}", other_way)};
 }
 
 Blame blame_for_update(const Evidence& seen) {
@@ -127,7 +129,7 @@ Blame blame_for_outage(const Evidence& seen) {
   const bool is_hit = is_update || seen.on_the_node() == seen.serving_before();
   if (is_hit && seen.serving_before() == 1) {
     if (count_of(seen.group) == 1 && !runs_on_every_node(seen.job)) return blame_for_single_instance(seen);
-    return {"one_node", "the job fits on only one node", "allow a second node"};
+    return {"one_node", "the job fits on only one node", ""};
   }
   if (Blame blame = is_update ? blame_for_update(seen) : Blame{}; !blame.code.empty()) return blame;
   if (is_hit && !is_update)
@@ -153,7 +155,7 @@ Blame blame_for_shortfall(const Evidence& seen) {
       return {"not_replaced",
               fmt::format("disconnect.replace = false waits for lost_after = {}",
                           core::describe::duration_text(disconnect->lost_after)),
-              "set replace = true, or shorten lost_after"};
+              ""};
     const auto& policy = seen.group.reschedule_policy;
     if (policy && !policy->unlimited && policy->attempts == 0)
       return {"reschedule_disabled", "reschedule.attempts = 0 keeps a disconnected instance from being replaced",
@@ -171,8 +173,7 @@ Blame blame_for_shortfall(const Evidence& seen) {
     return (earlier == nullptr || !earlier->terminal()) && !task_trouble(one).empty();
   });
   if (troubled != nullptr) return {"task_fails", task_trouble(*troubled->alloc), ""};
-  if (runs_on_every_node(seen.job) && seen.on_the_node() > 0)
-    return {"one_node", "the job fits on only one node", "allow a second node"};
+  if (runs_on_every_node(seen.job) && seen.on_the_node() > 0) return {"one_node", "the job fits on only one node", ""};
   return {};
 }
 
@@ -182,17 +183,24 @@ Blame blame_for_lost_data(const Evidence& seen) {
     return seen.before(one.id) == nullptr && previous != nullptr && previous->node_id != one.node_id;
   });
   if (moved == nullptr) return {};
-  const auto* const volume = find_volume(
-      seen.group, [](const model::VolumeRequest& one) { return one.type != "csi" && !one.read_only && !one.sticky; });
-  if (volume != nullptr)
-    return {"host_volume", fmt::format(R"(the host volume "{}" is another folder on each node)", volume->source),
-            "use a sticky or a CSI volume"};
-  const auto& disk = seen.group.ephemeral_disk;
-  if (!disk || (!disk->sticky && !disk->migrate)) return {};
-  if (seen.step.kind == Step::Kind::lost_node)
-    return {"ephemeral_disk", "the ephemeral_disk is lost with its node", "keep lasting data in a CSI volume"};
-  if (disk->migrate) return {};
-  return {"ephemeral_disk", "the ephemeral_disk is sticky, but does not migrate", "set migrate = true"};
+  for (const model::KeptData& data : model::data_of(seen.group)) {
+    using enum model::KeptData::Kind;
+    if (data.kind == host_volume || data.kind == mount)
+      return {data.kind == mount ? "bind_mount" : "host_volume", data.what + " is another folder on each node",
+              "unless that is shared storage, keep the group on the node with the data"};
+    if (data.kind != remote_volume && seen.step.kind == Step::Kind::lost_node)
+      return {"ephemeral_disk", "the ephemeral_disk is lost with its node", "keep lasting data in a CSI volume"};
+    if (data.kind == sticky_disk)
+      return {"ephemeral_disk", "the ephemeral_disk is sticky, but does not migrate", "set migrate = true"};
+  }
+  return {};
+}
+
+Blame without_harm(Blame blame, const model::TaskGroup& group) {
+  constexpr std::array moving_or_adding{"count_one", "no_spread", "pinned", "reschedule_disabled", "static_port"};
+  const std::string sign = core::jobspec::sign_of_state(group);
+  if (sign.empty() || std::ranges::count(moving_or_adding, blame.code) == 0) return blame;
+  return {blame.code, blame.cause + ", and " + sign, ""};
 }
 
 }  // namespace simulator::trial

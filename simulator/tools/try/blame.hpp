@@ -40,4 +40,7 @@ Blame blame_for_shortfall(const Evidence& evidence);
 /// Why a replacement started without the data of the instance before it; nothing is blamed if none did.
 Blame blame_for_lost_data(const Evidence& evidence);
 
+/// Removes a remedy that would give a group with state a second instance or another node.
+Blame without_harm(Blame blame, const core::model::TaskGroup& group);
+
 }  // namespace simulator::trial

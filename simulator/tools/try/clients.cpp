@@ -10,8 +10,8 @@
 #include "core/jobspec/canonicalize.hpp"
 #include "core/jobspec/connect.hpp"
 #include "core/scheduler/constraint.hpp"
+#include "simulator/scenario/needs/job_traits.hpp"
 #include "simulator/scenario/scenario.hpp"
-#include "simulator/tools/try/job_traits.hpp"
 
 namespace simulator::trial {
 namespace {

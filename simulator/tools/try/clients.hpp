@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "core/model/job.hpp"
-#include "simulator/tools/try/draft.hpp"
-#include "simulator/tools/try/node_properties.hpp"
+#include "simulator/scenario/needs/draft.hpp"
+#include "simulator/scenario/needs/node_properties.hpp"
 #include "simulator/tools/try/refusal.hpp"
 
 namespace simulator::trial {

@@ -66,7 +66,9 @@ int try_job(cli::Call& call, const TryFlags& flags) {
   const auto trial = play_trial(*request, flags.verbose && !flags.json ? report : nullptr);
   if (!trial) return report_refusal(trial.error(), flags);
   if (prints_scenario) fmt::print("{}", trial->scenario);
-  const Answer answer{*request, *trial};
+  Answer answer{*request, *trial};
+  for (Finding& finding : answer.findings)
+    if (flags.accepts_single_instance && finding.is_of_single_instance) finding.level = Finding::Level::warning;
   print_safely(report, "{}", flags.json ? answer.json_text() : answer.text(flags.verbose));
   if (prints_scenario || flags.scenario_file.empty()) return answer.exit_code();
   if (std::ofstream file(flags.scenario_file); !(file << trial->scenario << std::flush))

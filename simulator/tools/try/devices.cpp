@@ -11,9 +11,9 @@
 #include "core/model/device_attribute.hpp"
 #include "core/model/device_use.hpp"
 #include "core/scheduler/device_requests.hpp"
+#include "simulator/scenario/needs/job_traits.hpp"
+#include "simulator/scenario/needs/node_properties.hpp"
 #include "simulator/scenario/plugins.hpp"
-#include "simulator/tools/try/job_traits.hpp"
-#include "simulator/tools/try/node_properties.hpp"
 
 namespace simulator::trial {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "core/model/device.hpp"
 #include "core/model/job.hpp"
-#include "simulator/tools/try/draft.hpp"
+#include "simulator/scenario/needs/draft.hpp"
 #include "simulator/tools/try/refusal.hpp"
 
 namespace simulator::trial {

@@ -4,9 +4,10 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <array>
 
 #include "simulator/report/story.hpp"
-#include "simulator/tools/try/job_traits.hpp"
+#include "simulator/scenario/needs/job_traits.hpp"
 
 namespace simulator::trial {
 namespace {
@@ -19,8 +20,8 @@ std::string seconds_text(core::Duration duration) {
   return seconds < 9.95 ? fmt::format("{:.1f} s", seconds) : fmt::format("{:.0f} s", seconds);
 }
 
-// Returns a port that a check names by its number alone, or "".
-std::string undeclared_check_port(const model::TaskGroup& group) {
+// Simulated tasks listen only on their node's address, and on declared ports.
+Blame blame_for_unreachable_check(const model::TaskGroup& group) {
   const std::vector<model::Port> ports = ports_of(group);
   for (const model::Service& service : services_of(group))
     for (const model::ServiceCheck& check : service.checks) {
@@ -28,9 +29,15 @@ std::string undeclared_check_port(const model::TaskGroup& group) {
       const auto is_it = [&](const model::Port& one) {
         return one.label == port || std::to_string(one.to) == port || std::to_string(one.value) == port;
       };
-      if (check.type != "script" && !port.empty() && std::ranges::none_of(ports, is_it)) return port;
+      if (check.type == "script") continue;
+      if (!port.empty() && std::ranges::none_of(ports, is_it))
+        return {"undeclared_port",
+                fmt::format("simulated tasks do not listen on port {}, which no network block has", port),
+                "declare it there"};
+      if (!service.address.empty())
+        return {"outside_address", "simulated tasks do not listen on the service's address " + service.address, ""};
     }
-  return "";
+  return {};
 }
 
 // Judges one group in one step.
@@ -56,9 +63,14 @@ class GroupJudge {
   void say(Level level, std::string what, Blame blame = {}) {
     const GroupRecord& measured = seen_.measured();
     const bool can_be_out = !is_batch(seen_.job) && kind_ != Step::Kind::deployment;
-    out_.push_back({kind_, seen_.step.node, seen_.group.name, level, std::move(what), std::move(blame),
-                    seen_.serving_before(), measured.fewest_serving, seen_.serving_after(),
-                    can_be_out ? measured.without_instance : core::Duration{}});
+    constexpr std::array of_one{"count_one", "no_overlap",         "not_replaced",
+                                "pinned",    "single_node_volume", "sticky_volume"};
+    const bool is_single = level == Level::failed && can_be_out && count_of(seen_.group) == 1 &&
+                           (kind_ != Step::Kind::update || measured.fewest_serving < seen_.serving_after()) &&
+                           std::ranges::count(of_one, blame.code) > 0;
+    out_.push_back({kind_, seen_.step.node, seen_.group.name, level, std::move(what),
+                    without_harm(std::move(blame), seen_.group), seen_.serving_before(), measured.fewest_serving,
+                    seen_.serving_after(), can_be_out ? measured.without_instance : core::Duration{}, is_single});
   }
 
   bool have_main_tasks_run() const {
@@ -88,14 +100,16 @@ class GroupJudge {
       say(Level::warning, "waits for an operator", {"manual_health", R"(update.health_check = "manual")", ""});
       return true;
     }
-    if (const std::string port = undeclared_check_port(seen_.group); blame.code.empty() && !port.empty()) {
-      say(Level::unproven, "could not pass its checks",
-          {"undeclared_port", fmt::format("simulated tasks do not listen on port {}, which no network block has", port),
-           "declare it there"});
+    if (const Blame unreachable = blame_for_unreachable_check(seen_.group);
+        blame.code.empty() && !unreachable.code.empty()) {
+      say(Level::unproven, "could not pass its checks", unreachable);
       return true;
     }
     if (blame.code.empty() && !deployment->active()) blame = {"deployment_failed", deployment->status_description, ""};
-    say(Level::failed, deployment->active() ? "did not finish its deployment" : "failed its deployment", blame);
+    if (blame.code.empty())
+      say(Level::unproven, "was still being deployed when the trial stopped waiting");
+    else
+      say(Level::failed, deployment->active() ? "did not finish its deployment" : "failed its deployment", blame);
     return true;
   }
 
@@ -106,6 +120,8 @@ class GroupJudge {
           blame_for_shortfall(seen_));
     else if (!tell_of_bad_deployment())
       say(Level::ok, fmt::format("has {} serving", counted(serving, "instance")));
+    for (const std::string& sentence : core::jobspec::shared_writes(seen_.job, seen_.group))
+      say(Level::warning, "has two writers", {"two_writers", sentence, ""});
   }
 
   void judge_service() {
@@ -125,19 +141,14 @@ class GroupJudge {
                                  counted(seen_.serving_before(), "instance")));
   }
 
-  bool has_service_without_check() const {
-    const std::vector<model::Service> services = services_of(seen_.group);
-    return !services.empty() &&
-           std::ranges::all_of(services, [](const model::Service& one) { return one.checks.empty(); });
-  }
-
   void add_warnings() {
     const GroupRecord& measured = seen_.measured();
     if (kind_ == Step::Kind::update && seen_.step.was_promoted && canaries_of(seen_.group) > 0)
       say(Level::warning, "waited for `nomad job promote`",
           {"manual_promotion", "not every group with canaries has update.auto_promote",
            "set it, or promote in your pipeline"});
-    if (kind_ == Step::Kind::update && measured.warming_up > core::Duration{} && has_service_without_check())
+    if (kind_ == Step::Kind::update && measured.warming_up > core::Duration{} &&
+        core::jobspec::serves_unchecked(seen_.group) && !services_of(seen_.group).empty())
       say(Level::warning, fmt::format("was listed for {} before it could answer", seconds_text(measured.warming_up)),
           {"no_check", "its service has no check", "add one"});
     if (const Blame blame = blame_for_lost_data(seen_); !blame.code.empty())
@@ -198,7 +209,9 @@ std::vector<Finding> findings_of(const model::Job& job, const Trial& trial) {
   for (std::size_t number = 0; number < trial.records.size(); ++number)
     for (const std::string& group : trial.steps[number].groups) {
       const Evidence seen{job, *job.find_group(group), trial.steps[number], trial.records[number]};
-      GroupJudge(seen, out).judge();
+      // What follows an unproven step would only repeat its cause.
+      const auto is_unproven = [&](const Finding& one) { return one.group == group && one.level == Level::unproven; };
+      if (std::ranges::none_of(out, is_unproven)) GroupJudge(seen, out).judge();
     }
   // If the first step or a rule has failed, that says enough.
   const bool has_bad_start = std::ranges::any_of(out, [](const Finding& one) { return one.level >= Level::unproven; });

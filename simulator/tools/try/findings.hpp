@@ -23,6 +23,7 @@ struct Finding {
   std::int64_t fewest_serving = 0;
   std::int64_t serving_after = 0;
   core::Duration outage{};
+  bool is_of_single_instance = false;  // an outage that follows from count = 1
 };
 
 std::vector<Finding> findings_of(const core::model::Job& job, const Trial& trial);

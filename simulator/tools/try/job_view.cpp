@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "simulator/report/job_words.hpp"
-#include "simulator/tools/try/job_traits.hpp"
+#include "simulator/scenario/needs/job_traits.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::trial {

@@ -10,11 +10,11 @@
 #include <boost/json/serialize.hpp>
 
 #include "simulator/report/story.hpp"
-#include "simulator/tools/try/client_settings.hpp"
+#include "simulator/scenario/needs/client_settings.hpp"
+#include "simulator/scenario/needs/job_traits.hpp"
+#include "simulator/scenario/needs/task_inputs.hpp"
 #include "simulator/tools/try/clients.hpp"
 #include "simulator/tools/try/devices.hpp"
-#include "simulator/tools/try/job_traits.hpp"
-#include "simulator/tools/try/task_inputs.hpp"
 
 namespace simulator::trial {
 namespace {

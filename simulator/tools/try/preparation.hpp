@@ -7,7 +7,7 @@
 #include <boost/json/object.hpp>
 
 #include "core/model/node.hpp"
-#include "simulator/tools/try/draft.hpp"
+#include "simulator/scenario/needs/draft.hpp"
 #include "simulator/tools/try/refusal.hpp"
 #include "simulator/tools/try/request.hpp"
 

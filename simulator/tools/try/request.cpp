@@ -13,9 +13,9 @@
 #include "core/jobspec/jobspec.hpp"
 #include "core/jobspec/support.hpp"
 #include "simulator/scenario/files.hpp"
+#include "simulator/scenario/needs/draft.hpp"
+#include "simulator/scenario/needs/job_traits.hpp"
 #include "simulator/tools/try/devices.hpp"
-#include "simulator/tools/try/draft.hpp"
-#include "simulator/tools/try/job_traits.hpp"
 #include "simulator/tools/try/substitutes.hpp"
 
 namespace simulator::trial {
@@ -175,6 +175,8 @@ std::expected<void, Refusal> choose_devices(const TryFlags& flags, Request& requ
 
 void TryFlags::add_own(agent::config::Flags& flags) {
   flags
+      .add("accept-single-instance", accepts_single_instance,
+           "Only warn about the outage of a group with count = 1 while it is replaced or its node is away.")
       .add("device", devices,
            "Give each client these devices, in place of made-up ones: VENDOR/TYPE/MODEL, then optionally ,count=N and "
            "attributes such as ,memory=16GiB. May be repeated.",
@@ -208,6 +210,12 @@ std::expected<Request, Refusal> read_request(cli::Call& call, const TryFlags& fl
   auto job = valid_job(*written, call.api().options());
   if (!job) return invalid_input("the job is invalid: " + job.error());
   if (const std::string typo = misspelt_driver(*job); !typo.empty() && !flags.substitute) return invalid_input(typo);
+  for (const core::model::TaskGroup& group : job->task_groups)
+    if (!is_batch(*job) && !core::jobspec::has_main_task(group))
+      return std::unexpected(Refusal{
+          Refusal::Kind::unsupported,
+          fmt::format("group \"{}\" has no main task, so it cannot stay up; remove the lifecycle block of one task",
+                      group.name)});
   Substitutes changes = flags.substitute ? remove_plugins(*job, *written) : replace_external_configs(*job, *written);
   const bool is_changed = !changes.assumptions.empty();
   if (is_changed) job = valid_job(*written, call.api().options());

@@ -25,6 +25,7 @@ struct TryFlags {
   core::Duration start_time = std::chrono::seconds(3);
   agent::cli::JobFileFlags job_file;
   std::vector<std::string> devices{};
+  bool accepts_single_instance = false;
 
   /// Adds the options that only `try` has.
   void add_own(agent::config::Flags& flags);

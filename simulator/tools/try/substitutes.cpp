@@ -7,8 +7,8 @@
 #include "agent/cli/json.hpp"
 #include "core/base/function_ref.hpp"
 #include "simulator/report/story.hpp"
+#include "simulator/scenario/needs/draft.hpp"
 #include "simulator/scenario/plugins.hpp"
-#include "simulator/tools/try/draft.hpp"
 
 namespace simulator::trial {
 namespace {

@@ -8,10 +8,10 @@
 #include <fmt/format.h>
 
 #include "simulator/scenario/files.hpp"
-#include "simulator/tools/try/job_traits.hpp"
+#include "simulator/scenario/needs/job_traits.hpp"
+#include "simulator/scenario/needs/template_inputs.hpp"
 #include "simulator/tools/try/preparation.hpp"
 #include "simulator/tools/try/step_recorder.hpp"
-#include "simulator/tools/try/template_inputs.hpp"
 #include "simulator/tools/try/waiting.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 

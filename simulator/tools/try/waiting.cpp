@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "simulator/tools/try/job_traits.hpp"
+#include "simulator/scenario/needs/job_traits.hpp"
 #include "simulator/tools/try/preparation.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
@@ -38,7 +38,7 @@ core::Duration splay_of(const model::Job& job) {
     for (const model::Task& task : group.tasks)
       for (const model::Template& one : task.templates)
         if (one.change_mode == "restart" &&
-            (one.embedded_tmpl.contains("service") || one.embedded_tmpl.contains("nomadService")))
+            core::jobspec::reads_of(one).calls_any("service services connect nomadService nomadServices"))
           out = std::max(out, one.splay + (one.wait ? one.wait->min.value_or(0s) : 0s) + 5s);
   return std::min<core::Duration>(out, 10min);
 }

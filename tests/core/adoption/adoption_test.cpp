@@ -8,6 +8,7 @@
 #include "core/adoption/bolt.hpp"
 #include "core/adoption/executor_reply.hpp"
 #include "core/adoption/findings.hpp"
+#include "core/adoption/nomad_log.hpp"
 #include "core/adoption/plan.hpp"
 #include "core/adoption/records.hpp"
 #include "core/adoption/undo.hpp"
@@ -186,6 +187,28 @@ TEST_F(Adopting, ChangesSinceTheSnapshotAreFound) {
   EXPECT_EQ(found.changes.size(), 3U);
   for (const char* const text : {"will stop it", "gets version 4", "stopped after the snapshot"})
     EXPECT_TRUE(any_has(found.changes, text)) << text;
+}
+
+TEST_F(Adopting, LeasesOfEarlyReleasesMoveToOurFolder) {
+  machine.old_leases = {{"172.26.64.2", id_of("web") + "\r\neth0"}, {"172.26.64.9", "another\r\neth0"}};
+  std::vector<std::string> leases;
+  for (const WriteFile& file : steps_of_kind<WriteFile>(plan_adoption(machine, cluster, true)))
+    if (file.bytes.ends_with("\r\neth0")) leases.push_back(file.path);
+  EXPECT_EQ(leases, std::vector<std::string>{"/var/run/cni/nomad/172.26.64.2"});
+}
+
+TEST(NomadLog, ShowsAResumptionAndSurvivesATornEnd) {
+  const auto entry = [](char index, char command) {
+    return std::string{1, 0, 0, 0, 5, 0, 0, 0, index, 1, 0, 1, command, 0, 0, 0};
+  };
+  const std::string commit{3, 0, 0, 0, 9, 9, 9, 9};
+  const std::string file = std::string(32, 'h') + entry(5, 30) + commit + entry(6, 2) + entry(7, 30);
+  for (std::size_t size = 0; size <= file.size(); ++size) {
+    NomadLog log;
+    log.add_segment(std::string_view(file).substr(0, size));
+    EXPECT_EQ(log.was_resumed_after(5), size >= file.size() - 3) << size;
+    EXPECT_FALSE(log.was_resumed_after(7));
+  }
 }
 
 TEST_F(Adopting, ObstaclesBlockIt) {

@@ -42,6 +42,21 @@ TEST(ConsulRegistry, RegistersWhatIsWantedOnce) {
   EXPECT_GE(count(beside, "GET /v1/agent/services"), 4U);
 }
 
+TEST(ConsulRegistry, AnAdoptedCheckKeepsItsStatus) {
+  Beside beside;
+  consul::Registration of_nomad = service("a");
+  of_nomad.meta.clear();
+  of_nomad.checks[0].id = "_nomad-check-other";
+  of_nomad.checks[0].status = "passing";
+  world::CallHttp call = registration("", "");
+  call.body = consul::body_of(of_nomad);
+  beside.there.answer(call);
+  beside.want("a", {service("a"), service("b")});
+  beside.run(1min);
+  EXPECT_EQ(beside.consul->registry().results().at(service("a").checks[0].id).status, "passing");
+  EXPECT_EQ(beside.consul->registry().results().at(service("b").checks[0].id).status, "critical");
+}
+
 TEST(ConsulRegistry, NoticesATaggedAddressThatIsNoLongerWanted) {
   consul::Registration wanted = service("a");
   wanted.tagged_addresses["public"] = {"192.0.2.1", 443};

@@ -18,7 +18,7 @@ class NomadDifferences : public WrittenTrial {
   void rehearse() {
     simulator::rehearse::Capture capture = captured();
     own_ = rehearsed(trial_, capture);
-    capture.hashicorp_version = "2.0.5";
+    capture.hashicorp_version = version_;
     nomad_ = rehearsed(trial_, std::move(capture));
     ASSERT_EQ(own_.error + nomad_.error, "");
     EXPECT_FALSE(printed(own_).contains("HashiCorp")) << printed(own_);
@@ -39,6 +39,7 @@ class NomadDifferences : public WrittenTrial {
     EXPECT_EQ(verdict_of(nomad_, "recovered"), "HELD");
   }
 
+  std::string version_ = "2.0.5";
   Outcome own_;
   Outcome nomad_;
 };
@@ -111,6 +112,20 @@ TEST_F(NomadDifferences, ASystemJobLosesItsOldVersionOnAFullNode) {
   run({.id = "agent", .job = "type = \"system\"", .group = ""});
   update({.id = "agent", .job = "type = \"system\"", .group = "", .memory_mb = 5000});
   expect_doubt("the old version of agent.g");
+}
+
+TEST_F(NomadDifferences, AnOlderReleaseUpdatesSystemJobsBlindly) {
+  run({.job = "type = \"system\"", .group = ""});
+  update({.job = "type = \"system\"", .group = "", .task = new_version});
+  version_ = "1.9.7";
+  expect_doubt("without waiting for health");
+}
+
+TEST_F(NomadDifferences, AnOlderReleaseFollowsPreventRescheduleOnLost) {
+  run({.group = "count = 2\nprevent_reschedule_on_lost = true"});
+  trial_.killed = first_client_;
+  version_ = "1.9.7";
+  expect_doubt("prevent_reschedule_on_lost");
 }
 
 TEST_F(NomadDifferences, TemplatesFailWithoutServers) {

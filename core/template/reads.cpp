@@ -1,4 +1,4 @@
-#include "simulator/tools/rehearse/template_reads.hpp"
+#include "core/template/reads.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -6,14 +6,12 @@
 
 #include <fmt/format.h>
 
+#include "core/base/text.hpp"
 #include "core/template/parser.hpp"
 #include "core/template/template.hpp"
 
-namespace simulator::rehearse {
+namespace core::templates {
 namespace {
-
-namespace templates = core::templates;
-using OperandKind = templates::Operand::Kind;
 
 // These fail on an empty list or on its length, and a template that fails kills its task.
 constexpr std::string_view partial_functions[] = {"index",     "slice",     "divide",      "modulo",
@@ -36,17 +34,17 @@ class ReadsFinder {
  public:
   explicit ReadsFinder(const std::map<std::string, std::string>& environment) : environment_(environment) {}
 
-  TemplateReads find_in(const templates::Definitions& definitions) && {
+  TemplateReads find_in(const Definitions& definitions) && {
     for (const auto& [name, statements] : definitions) visit(statements);
     for (const std::string& path : tested_variables_) out_.awaited_variables.erase(path);
     return std::move(out_);
   }
 
  private:
-  void visit(const std::vector<templates::Statement>& statements) {
-    for (const templates::Statement& statement : statements) {
+  void visit(const std::vector<Statement>& statements) {
+    for (const Statement& statement : statements) {
       visit(statement.pipeline);
-      for (const templates::Statement::Branch& branch : statement.branches) {
+      for (const Statement::Branch& branch : statement.branches) {
         visit(branch.pipeline);
         visit(branch.body);
       }
@@ -54,25 +52,24 @@ class ReadsFinder {
     }
   }
 
-  void visit(const templates::Pipeline& pipeline) {
+  void visit(const Pipeline& pipeline) {
     const std::span commands(pipeline.commands);
     for (std::size_t i = 0; i < commands.size(); ++i) {
       const std::span operands(commands[i].operands);
-      if (!operands.empty() && operands.front().kind == OperandKind::function)
+      if (!operands.empty() && operands.front().kind == Operand::Kind::function)
         note_call(operands.front().word, operands.subspan(1), commands.first(i));
       for (std::size_t k = 0; k < operands.size(); ++k) visit(operands[k], k > 0);
     }
   }
 
-  void visit(const templates::Operand& operand, bool is_argument) {
+  void visit(const Operand& operand, bool is_argument) {
     if (operand.pipeline) visit(*operand.pipeline);
     if (operand.of) visit(*operand.of, true);
-    if (is_argument && operand.kind == OperandKind::function) note_call(operand.word, {}, {});
+    if (is_argument && operand.kind == Operand::Kind::function) note_call(operand.word, {}, {});
   }
 
   // The result of the commands in `piped` is the call's last argument.
-  void note_call(const std::string& function, std::span<const templates::Operand> arguments,
-                 std::span<const templates::Command> piped) {
+  void note_call(const std::string& function, std::span<const Operand> arguments, std::span<const Command> piped) {
     const auto first = [&] { return arguments.empty() ? value_of(piped) : value_of(arguments.front()); };
     const auto last = [&] {
       return piped.empty() && !arguments.empty() ? value_of(arguments.back()) : value_of(piped);
@@ -85,7 +82,12 @@ class ReadsFinder {
     if (function == "nomadVar") note_variable(first(), out_.awaited_variables);
     if (function == "nomadVarExists") note_variable(first(), tested_variables_);
     out_.may_fail_on_empty_list |= std::ranges::count(partial_functions, function) > 0;
-    out_.reads_stored_values |= std::ranges::count(awaiting_functions, function) > 0;
+    out_.functions.insert(function);
+    if (std::ranges::count(awaiting_functions, function) > 0) {
+      out_.reads_stored_values = true;
+      const auto path = first();
+      out_.awaited_values.insert(path ? fmt::format("{} \"{}\"", function, *path) : function);
+    }
     if (function == "nomadVarList" || function == "nomadVarListSafe")
       note_variable(arguments.empty() && piped.empty() ? "" : first(), out_.variable_prefixes);
   }
@@ -102,36 +104,37 @@ class ReadsFinder {
       out_.has_unknown_variables = true;
   }
 
-  bool is_constant(const templates::Operand& operand) const {
-    if (operand.kind == OperandKind::nested) return is_constant(operand.pipeline->commands);
-    return operand.kind == OperandKind::text || operand.kind == OperandKind::number;
+  bool is_constant(const Operand& operand) const {
+    if (operand.kind == Operand::Kind::nested) return is_constant(operand.pipeline->commands);
+    return operand.kind == Operand::Kind::text || operand.kind == Operand::Kind::number;
   }
 
-  bool is_constant(std::span<const templates::Command> commands) const {
-    return std::ranges::all_of(commands, [&](const templates::Command& command) {
+  bool is_constant(std::span<const Command> commands) const {
+    return std::ranges::all_of(commands, [&](const Command& command) {
       const std::span operands(command.operands);
       if (operands.empty()) return false;
       const std::string& word = operands.front().word;
-      if (operands.front().kind != OperandKind::function) return operands.size() == 1 && is_constant(operands.front());
+      if (operands.front().kind != Operand::Kind::function)
+        return operands.size() == 1 && is_constant(operands.front());
       if (word == "env")
-        return operands.size() == 2 && operands[1].kind == OperandKind::text &&
+        return operands.size() == 2 && operands[1].kind == Operand::Kind::text &&
                environment_.contains(std::string(operands[1].literal.text()));
       return (word == "print" || word == "printf" || word == "toLower") &&
              std::ranges::all_of(operands.subspan(1), [&](const auto& operand) { return is_constant(operand); });
     });
   }
 
-  std::optional<std::string> value_of(const templates::Operand& operand) const {
-    const templates::Command alone{.operands = {operand}};
+  std::optional<std::string> value_of(const Operand& operand) const {
+    const Command alone{.operands = {operand}};
     return value_of(std::span(&alone, 1));
   }
 
-  std::optional<std::string> value_of(std::span<const templates::Command> commands) const {
+  std::optional<std::string> value_of(std::span<const Command> commands) const {
     if (commands.empty() || !is_constant(commands)) return std::nullopt;
-    const templates::Pipeline pipeline{.commands = {commands.begin(), commands.end()}};
-    const std::string text = "{{ " + templates::write(pipeline) + " }}";
-    const auto outcome = templates::render({.text = text, .environment = &environment_});
-    const auto* const rendered = outcome ? std::get_if<templates::Rendered>(&*outcome) : nullptr;
+    const Pipeline pipeline{.commands = {commands.begin(), commands.end()}};
+    const std::string text = "{{ " + write(pipeline) + " }}";
+    const auto outcome = render({.text = text, .environment = &environment_});
+    const auto* const rendered = outcome ? std::get_if<Rendered>(&*outcome) : nullptr;
     return rendered == nullptr ? std::nullopt : std::optional(rendered->text);
   }
 
@@ -142,14 +145,18 @@ class ReadsFinder {
 
 }  // namespace
 
-TemplateReads reads_of(const core::model::Template& written, const std::map<std::string, std::string>& environment) {
-  const auto parsed =
-      templates::parse({.text = written.embedded_tmpl,
-                        .left_delimiter = written.left_delim.empty() ? "{{" : std::string_view(written.left_delim),
-                        .right_delimiter = written.right_delim.empty() ? "}}" : std::string_view(written.right_delim),
-                        .has_function = [](std::string_view) { return true; }});
-  if (!parsed || written.embedded_tmpl.empty()) return {.has_unknown_services = true, .has_unknown_variables = true};
+bool TemplateReads::calls_any(std::string_view names) const {
+  return std::ranges::any_of(base::split(names, " "), [&](std::string_view name) { return functions.contains(name); });
+}
+
+TemplateReads find_reads(std::string_view text, std::string_view left_delimiter, std::string_view right_delimiter,
+                         const std::map<std::string, std::string>& environment) {
+  const auto parsed = parse({.text = text,
+                             .left_delimiter = left_delimiter.empty() ? "{{" : left_delimiter,
+                             .right_delimiter = right_delimiter.empty() ? "}}" : right_delimiter,
+                             .has_function = [](std::string_view) { return true; }});
+  if (!parsed || text.empty()) return {.has_unknown_services = true, .has_unknown_variables = true};
   return ReadsFinder(environment).find_in(*parsed);
 }
 
-}  // namespace simulator::rehearse
+}  // namespace core::templates

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "core/jobspec/traits.hpp"
 #include "core/model/job.hpp"
 
 namespace simulator::trial {
@@ -18,36 +19,15 @@ inline bool is_main(const core::model::Task& task) { return !task.lifecycle || t
 inline std::int64_t count_of(const core::model::TaskGroup& group) { return group.count.value_or(1); }
 inline std::int64_t canaries_of(const core::model::TaskGroup& group) { return group.update ? group.update->canary : 0; }
 
-/// The services of the group and of its tasks.
 inline std::vector<core::model::Service> services_of(const core::model::TaskGroup& group) {
-  std::vector<core::model::Service> out = group.services;
-  for (const core::model::Task& task : group.tasks) out.insert(out.end(), task.services.begin(), task.services.end());
-  return out;
+  return core::jobspec::all_services(group);
 }
-
-/// The ports of the group and of its tasks. Static ports have a `value`.
 inline std::vector<core::model::Port> ports_of(const core::model::TaskGroup& group) {
-  std::vector<core::model::Port> out;
-  const auto add = [&](const std::vector<core::model::NetworkResource>& networks) {
-    for (const core::model::NetworkResource& network : networks) {
-      out.insert(out.end(), network.reserved_ports.begin(), network.reserved_ports.end());
-      out.insert(out.end(), network.dynamic_ports.begin(), network.dynamic_ports.end());
-    }
-  };
-  add(group.networks);
-  for (const core::model::Task& task : group.tasks)
-    if (task.resources) add(task.resources->networks);
-  return out;
+  return core::jobspec::all_ports(group);
 }
-
-/// The constraints of the job, the group and its tasks.
 inline std::vector<core::model::Constraint> constraints_of(const core::model::Job& job,
                                                            const core::model::TaskGroup& group) {
-  std::vector<core::model::Constraint> out = job.constraints;
-  out.insert(out.end(), group.constraints.begin(), group.constraints.end());
-  for (const core::model::Task& task : group.tasks)
-    out.insert(out.end(), task.constraints.begin(), task.constraints.end());
-  return out;
+  return core::jobspec::all_constraints(job, group);
 }
 
 }  // namespace simulator::trial

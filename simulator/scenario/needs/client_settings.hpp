@@ -7,7 +7,7 @@
 #include <boost/json/object.hpp>
 
 #include "core/model/job.hpp"
-#include "simulator/tools/try/draft.hpp"
+#include "simulator/scenario/needs/draft.hpp"
 
 namespace simulator::trial {
 

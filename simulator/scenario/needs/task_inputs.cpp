@@ -1,4 +1,4 @@
-#include "simulator/tools/try/task_inputs.hpp"
+#include "simulator/scenario/needs/task_inputs.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -10,8 +10,8 @@
 
 #include "agent/cli/json.hpp"
 #include "core/describe/json.hpp"
-#include "simulator/tools/try/client_settings.hpp"
-#include "simulator/tools/try/job_traits.hpp"
+#include "simulator/scenario/needs/client_settings.hpp"
+#include "simulator/scenario/needs/job_traits.hpp"
 
 namespace simulator::trial {
 namespace {
@@ -149,7 +149,8 @@ void read_templates(const model::Job& job, const model::TaskGroup& group, const 
         environment_of(job, group, task, nodes[i % nodes.size()], i < instances ? i : std::size_t{0});
     for (const model::Template& one : task.templates) {
       if (!one.source_path.empty()) inputs.files.insert(one.source_path);
-      if (i == 0 || one.embedded_tmpl.contains("env")) add_template_inputs(one, environment, job.namespace_, inputs);
+      if (i == 0 || core::jobspec::reads_of(one).calls_any("env mustEnv envOrDefault sprig_env"))
+        add_template_inputs(one, environment, job.namespace_, inputs);
     }
     FileProvider provider(job, group, task, environment, draft);
     for (const std::string& path : std::exchange(inputs.files, {})) provider.provide(path);

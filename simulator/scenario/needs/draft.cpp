@@ -1,4 +1,4 @@
-#include "simulator/tools/try/draft.hpp"
+#include "simulator/scenario/needs/draft.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -24,19 +24,6 @@ std::string scalar_text(std::string_view text) {
   const bool is_plain = !text.empty() && consists_of(text, "-_./= ") &&
                         !std::string_view("- ").contains(text.front()) && text.back() != ' ' && text != "null";
   return is_plain ? std::string(text) : json::serialize(json::string(text));
-}
-
-std::string flow_text(const json::value& value) {
-  std::vector<std::string> parts;
-  if (const json::object* const fields = value.if_object()) {
-    for (const auto& field : *fields) parts.push_back(scalar_text(field.key()) + ": " + flow_text(field.value()));
-    return fmt::format("{{{}}}", fmt::join(parts, ", "));
-  }
-  if (const json::array* const list = value.if_array()) {
-    for (const json::value& item : *list) parts.push_back(flow_text(item));
-    return fmt::format("[{}]", fmt::join(parts, ", "));
-  }
-  return value.is_string() ? scalar_text(value.get_string()) : json::serialize(value);
 }
 
 // Whether a block scalar ("|") gives exactly this text back.
@@ -78,6 +65,19 @@ std::string comment_line(std::string text, std::string_view indent) {
 }
 
 }  // namespace
+
+std::string flow_text(const json::value& value) {
+  std::vector<std::string> parts;
+  if (const json::object* const fields = value.if_object()) {
+    for (const auto& field : *fields) parts.push_back(scalar_text(field.key()) + ": " + flow_text(field.value()));
+    return fmt::format("{{{}}}", fmt::join(parts, ", "));
+  }
+  if (const json::array* const list = value.if_array()) {
+    for (const json::value& item : *list) parts.push_back(flow_text(item));
+    return fmt::format("[{}]", fmt::join(parts, ", "));
+  }
+  return value.is_string() ? scalar_text(value.get_string()) : json::serialize(value);
+}
 
 std::string Draft::text(core::Duration until) const {
   std::string out = "# Written by `nomad-sim try`.\n";

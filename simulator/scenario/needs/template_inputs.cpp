@@ -1,4 +1,4 @@
-#include "simulator/tools/try/template_inputs.hpp"
+#include "simulator/scenario/needs/template_inputs.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,4 +1,4 @@
-#include "simulator/tools/try/node_properties.hpp"
+#include "simulator/scenario/needs/node_properties.hpp"
 
 #include <algorithm>
 #include <set>
@@ -9,7 +9,7 @@
 #include <re2/re2.h>
 
 #include "core/scheduler/constraint.hpp"
-#include "simulator/tools/try/pattern_example.hpp"
+#include "simulator/scenario/needs/pattern_example.hpp"
 
 namespace simulator::trial {
 namespace {

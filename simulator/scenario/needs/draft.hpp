@@ -30,6 +30,8 @@ struct Draft {
 /// Returns the object under `key`, and adds an empty one if there is none.
 boost::json::object& block(boost::json::object& parent, std::string_view key);
 
+/// A value as YAML on one line.
+std::string flow_text(const boost::json::value& value);
 /// A duration as scenarios write it: "75s" or "1500ms".
 std::string scenario_duration(core::Duration duration);
 

@@ -1,4 +1,4 @@
-#include "simulator/tools/try/client_settings.hpp"
+#include "simulator/scenario/needs/client_settings.hpp"
 
 #include <algorithm>
 
@@ -7,8 +7,8 @@
 
 #include "agent/cli/json.hpp"
 #include "io-sim/host/secret_providers.hpp"
-#include "simulator/tools/try/job_traits.hpp"
-#include "simulator/tools/try/node_properties.hpp"
+#include "simulator/scenario/needs/job_traits.hpp"
+#include "simulator/scenario/needs/node_properties.hpp"
 
 namespace simulator::trial {
 namespace {
@@ -27,21 +27,13 @@ void add_once(json::object& parent, std::string_view key, const json::value& ite
   if (std::ranges::count(list.get_array(), item) == 0) list.get_array().push_back(item);
 }
 
-bool sets_any(const model::Task& task, std::initializer_list<std::string_view> keys) {
-  return std::ranges::any_of(keys, [&](std::string_view key) {
-    const json::value& value = cli::at(task.config, key);
-    return !value.is_null() && value != false && value != "";
-  });
-}
-
-void allow_for_docker(const model::Task& task, Draft& draft) {
-  if (sets_any(task, {"privileged", "pid_mode", "ipc_mode", "userns_mode", "uts_mode"}))
-    plugin_config(draft, "docker")["allow_privileged"] = true;
-  if (sets_any(task, {"volumes", "mount", "mounts", "volume_driver"}))
-    block(plugin_config(draft, "docker"), "volumes")["enabled"] = true;
-  if (sets_any(task, {"runtime"}))
-    for (const json::value& runtime : {json::value("runc"), cli::at(task.config, "runtime")})
-      add_once(plugin_config(draft, "docker"), "allow_runtimes", runtime);
+void allow_for_driver(const model::Task& task, Draft& draft) {
+  for (const core::jobspec::Permission& one : core::jobspec::permissions_of(task)) {
+    json::object& config = plugin_config(draft, task.driver);
+    json::object& parent = one.block.empty() ? config : block(config, one.block);
+    if (!one.value.is_array()) parent[one.key] = one.value;
+    for (const json::value& item : cli::items(one.value)) add_once(parent, one.key, item);
+  }
   for (const json::value& option : cli::items(task.config, "security_opt"))
     if (const std::string text = cli::text(option); text.starts_with("seccomp=/"))
       host_files(draft)[text.substr(text.find('/'))] = R"({"defaultAction": "SCMP_ACT_ALLOW"})";
@@ -57,16 +49,12 @@ void allow_for_podman(const model::Task& task, Draft& draft) {
 }
 
 void allow_task(const model::Task& task, Draft& draft) {
-  if (task.driver == "docker") allow_for_docker(task, draft);
+  allow_for_driver(task, draft);
   if (task.driver == "podman") allow_for_podman(task, draft);
-  if (task.driver != "podman" && sets_any(task, {"cap_add"}))
-    plugin_config(draft, task.driver)["allow_caps"] = json::array{"all"};
-  if (const std::string image = cli::text(task.config, "image_path"); task.driver == "qemu" && image.starts_with('/'))
-    add_once(plugin_config(draft, "qemu"), "image_paths", json::string(image.substr(0, image.rfind('/') + 1)));
   if (task.user == "root" && (task.driver == "exec" || task.driver == "java" || task.driver == "qemu"))
     block(client_config(draft), "options")["user.denylist"] = "guest";
   for (const model::Template& one : task.templates)
-    if (one.embedded_tmpl.contains("executeTemplate"))
+    if (core::jobspec::reads_of(one).calls_any("executeTemplate"))
       block(client_config(draft), "template")["function_denylist"] = json::array{"plugin", "writeToFile"};
   for (const model::Secret& secret : task.secrets)
     if (secret.provider != "nomad" && secret.provider != "vault")
@@ -105,6 +93,7 @@ void enable_what_is_asked_for(const model::Constraint& one, Draft& draft) {
   if (one.operand == "is_not_set" || one.operand == "!=" || one.r_target == "false") return;
   if (attribute.starts_with("consul.")) block(draft.keys, "cluster")["consul"] = true;
   if (attribute.starts_with("vault.")) block(draft.keys, "cluster")["vault"] = true;
+  if (attribute == "nomad.bridge.hairpin_mode") client_config(draft)["bridge_network_hairpin_mode"] = true;
   if (attribute.starts_with("driver.podman")) plugin_config(draft, "nomad-driver-podman");
   if (attribute == "driver.docker.privileged.enabled") plugin_config(draft, "docker")["allow_privileged"] = true;
   if (attribute == "driver.docker.volumes.enabled") block(plugin_config(draft, "docker"), "volumes")["enabled"] = true;

@@ -4,9 +4,9 @@
 #include <vector>
 
 #include "core/model/job.hpp"
-#include "simulator/tools/try/draft.hpp"
-#include "simulator/tools/try/node_properties.hpp"
-#include "simulator/tools/try/template_inputs.hpp"
+#include "simulator/scenario/needs/draft.hpp"
+#include "simulator/scenario/needs/node_properties.hpp"
+#include "simulator/scenario/needs/template_inputs.hpp"
 
 namespace simulator::trial {
 

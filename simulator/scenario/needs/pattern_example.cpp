@@ -1,4 +1,4 @@
-#include "simulator/tools/try/pattern_example.hpp"
+#include "simulator/scenario/needs/pattern_example.hpp"
 
 #include <algorithm>
 #include <charconv>

@@ -1,0 +1,58 @@
+// A verdict is about the user's cluster: neither an assumption nor a limit of the simulator decides it.
+#include <boost/algorithm/string/replace.hpp>
+
+#include "tests/simulator/rehearse/rehearsed.hpp"
+#include "tests/simulator/rehearse/written_trial.hpp"
+
+namespace tests::rehearse {
+namespace {
+
+class Verdicts : public WrittenTrial {
+ protected:
+  void expect(const std::string& expectation, const std::string& verdict, const std::string& words) {
+    trial_.expectations = {expectation};
+    const auto outcome = rehearsed(trial_, captured());
+    EXPECT_EQ(verdict_of(outcome, expectation), verdict) << printed(outcome);
+    EXPECT_TRUE(printed(outcome).contains(words)) << printed(outcome);
+  }
+};
+
+TEST_F(Verdicts, ARenamedGroupMustKeepTheJobsInstances) {
+  run({});
+  update({});
+  boost::replace_first(trial_.update, "group \"g\"", "group \"new\"");
+  expect("counts", "FAILED", "web.new");
+}
+
+TEST_F(Verdicts, AnUpdateWithoutChecksMayStopAllThatAnswer) {
+  const std::string group = "count = 2\nnetwork {\nport \"http\" {}\n}";
+  run({.group = group});
+  update({.group = group, .task = new_version});
+  expect("web >= 1", "UNPROVEN", "No check tells");
+}
+
+TEST_F(Verdicts, NodesMustAllowWhatTheNewVersionNeeds) {
+  run({});
+  update({});
+  boost::replace_first(trial_.update, "\"raw_exec\"\nconfig {",
+                       "\"docker\"\nconfig {\nimage = \"a\"\nprivileged = true");
+  expect("deployed", "UNPROVEN", "driver.docker.privileged.enabled");
+}
+
+TEST_F(Verdicts, ANewKeyMayBeMissing) {
+  run({});
+  update({.task = "template {\ndata = \"{{ key \\\"a/b\\\" }}\"\ndestination = \"local/a\"\n}"});
+  expect("deployed", "UNPROVEN", "key \"a/b\"");
+}
+
+TEST_F(Verdicts, WhatIsUnderWayAtTheEndHasNotFailed) {
+  run({});
+  update({.task = new_version});
+  trial_.killed = first_client_;
+  trial_.length = std::chrono::seconds(5);
+  expect("deployed", "UNPROVEN", "longer -for");
+  expect("recovered", "UNPROVEN", "longer -for");
+}
+
+}  // namespace
+}  // namespace tests::rehearse
