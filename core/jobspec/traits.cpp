@@ -21,10 +21,12 @@ constexpr std::string_view stateful_words =
     "zookeeper";
 
 std::string stateful_word_in(std::string_view name) {
-  const std::vector<std::string_view> known = base::split(stateful_words, " ");
-  for (const std::string& word : base::split<std::string>(base::lower_case(name.substr(name.rfind('/') + 1)), "-_.:@ "))
-    if (std::ranges::count(known, word) > 0) return word;
-  return "";
+  const auto words = base::split<std::string>(base::lower_case(name.substr(name.rfind('/') + 1)), "-_.:@ ");
+  const auto first_of = [&](std::string_view list) {
+    return std::ranges::find_first_of(words, base::split(list, " "));
+  };
+  const auto found = first_of(stateful_words);
+  return found == words.end() || first_of("admin exporter proxy runner ui") != words.end() ? "" : *found;
 }
 
 bool has_distinct_hosts(const std::vector<model::Constraint>& constraints) {
@@ -128,19 +130,25 @@ std::vector<Permission> permissions_of(const model::Task& task) {
   return out;
 }
 
+std::string stateful_name_of(const model::TaskGroup& group) {
+  for (const model::Task& task : group.tasks) {
+    if (task.lifecycle && !task.lifecycle->sidecar) continue;
+    const describe::LooseJson config(task.config);
+    for (const std::string& name : {config["image"].text(), config["command"].text(), task.name, group.name})
+      if (std::string word = stateful_word_in(name); !word.empty()) return word;
+  }
+  return "";
+}
+
 std::string sign_of_state(const model::TaskGroup& group) {
   if (const auto data = model::data_of(group); !data.empty()) return "it keeps data in " + data.begin()->what;
   if (group.prevent_reschedule_on_lost || group.stop_after_client_disconnect ||
       (group.disconnect && (group.disconnect->replace == false || group.disconnect->stop_on_client_after)))
     return "its disconnect settings forbid a second copy";
-  for (const model::Task& task : group.tasks) {
-    const describe::LooseJson config(task.config);
-    if (!config["devices"].value().is_null()) return "it uses a device of its host";
-    for (const std::string& name : {config["image"].text(), config["command"].text(), task.name, group.name})
-      if (const std::string word = stateful_word_in(name); !word.empty())
-        return fmt::format("it may keep data, as the name \"{}\" suggests", word);
-  }
-  return "";
+  for (const model::Task& task : group.tasks)
+    if (!describe::LooseJson(task.config, "devices").value().is_null()) return "it uses a device of its host";
+  const std::string word = stateful_name_of(group);
+  return word.empty() ? "" : fmt::format("the name \"{}\" suggests that it has state", word);
 }
 
 std::vector<std::string> shared_writes(const model::Job& job, const model::TaskGroup& group) {

@@ -37,6 +37,8 @@ struct Permission {
 };
 std::vector<Permission> permissions_of(const model::Task& task);
 
+/// Returns a word such as "postgres" from the names of the group, its tasks, images and commands, or "".
+std::string stateful_name_of(const model::TaskGroup& group);
 /// Returns why a second instance of the group may do harm, such as `it keeps data in the host volume "db"`. An empty
 /// string proves nothing: a job file does not show what a program keeps in memory or elsewhere.
 std::string sign_of_state(const model::TaskGroup& group);

@@ -31,7 +31,7 @@ bool is_task_data(const ConfigMount& mount) {
 
 bool ConfigMount::is_host_path() const {
   const bool is_interpolated = source.starts_with("${") && !source.substr(0, source.find('}')).ends_with("_DIR");
-  return !is_volume && (source.starts_with('/') || is_interpolated);
+  return !is_volume && (source.starts_with('/') || source.find(":\\") == 1 || is_interpolated);
 }
 
 std::vector<ConfigMount> mounts_of(const Task& task) {

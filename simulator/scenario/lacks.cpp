@@ -124,10 +124,12 @@ class Lacks {
       if (std::ranges::count(scenario_.namespaces, agent::cli::text(name)) == 0 && !is_created("namespace apply", ""))
         add(fmt::format("`namespaces: [{}]`", agent::cli::text(name)));
     const auto compare = [&](std::string_view key, const auto& there, std::string_view command) {
+      boost::json::object missing;
       for (const auto& [path, value] : agent::cli::members(wanted, key))
         if (!there.contains(path) && !there.contains(path + "@default") &&
             !is_created(command, path.substr(0, path.find('@'))))
-          add(fmt::format("`{}: {{{}: {}}}`", key, path, trial::flow_text(*value)));
+          missing[path] = *value;
+      if (!missing.empty()) add(fmt::format("`{}: {}`", key, trial::flow_text(missing)));
     };
     compare("variables", scenario_.variables, "var put");
     compare("consul_keys", scenario_.consul_keys, "consul_key");

@@ -160,6 +160,15 @@ class Blames(Trying):
                            (1, job(count=1, group=PINNED + block("update", canary=1) + 'network {\nport "a" { static = 1 }\n}'))):
             self.answer(code, self.write("web.nomad", text), "--accept-single-instance")
 
+    def test_what_an_outage_alone_does_not_tell(self):
+        store = job(count=1).replace("example/api", "mongo")
+        group = store[store.index("group"):store.rindex("}")]
+        said = self.simulate("try", self.write("web.nomad", store.replace(group, group + group.replace("api", "two")))).stdout
+        self.assertIn("starts empty after each replacement", said)
+        self.assertIn("2 groups that went down together", said)
+        said = self.simulate("try", "--start-time", "2m", self.write("web.nomad", job())).stdout
+        self.assertIn("had no instance that could answer", said)
+
     def test_two_writers_of_one_folder(self):
         self.assert_blames(with_data(job()), 0, ["deployment: two_writers", "update: bind_mount", "drain: bind_mount",
                                                  "lost node: bind_mount"])

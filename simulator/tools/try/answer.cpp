@@ -4,6 +4,7 @@
 #include <array>
 
 #include <fmt/format.h>
+#include <set>
 
 #include "agent/cli/json.hpp"
 #include "simulator/report/story.hpp"
@@ -70,9 +71,12 @@ std::string Answer::text(bool with_assumptions) const {
   std::string out;
   std::vector<Finding> ordered = findings;
   std::ranges::stable_sort(ordered, {}, &Finding::is_of_single_instance);
+  std::set<std::string> warned;
   for (const Finding& finding : ordered)
-    out += printed_line(
-        fmt::format("{:<9}{}: {}", name_of(finding.level), name_of(finding.step), sentence_of(request.job, finding)));
+    if (finding.level != Finding::Level::warning || finding.is_of_single_instance ||
+        warned.insert(sentence_of(request.job, finding)).second)
+      out += printed_line(
+          fmt::format("{:<9}{}: {}", name_of(finding.level), name_of(finding.step), sentence_of(request.job, finding)));
   if (!ordered.empty() && ordered.back().is_of_single_instance && ordered.back().level == Finding::Level::failed)
     out += "note     one instance is down while it is replaced; --accept-single-instance makes that a warning\n";
   for (const checkers::Violation& violation : trial.result.violations)

@@ -183,11 +183,17 @@ Blame blame_for_lost_data(const Evidence& seen) {
     return seen.before(one.id) == nullptr && previous != nullptr && previous->node_id != one.node_id;
   });
   if (moved == nullptr) return {};
-  for (const model::KeptData& data : model::data_of(seen.group)) {
-    using enum model::KeptData::Kind;
-    if (data.kind == host_volume || data.kind == mount)
-      return {data.kind == mount ? "bind_mount" : "host_volume", data.what + " is another folder on each node",
-              "unless that is shared storage, keep the group on the node with the data"};
+  using enum model::KeptData::Kind;
+  const std::set<model::KeptData> all = model::data_of(seen.group);
+  std::vector<std::string> folders;
+  for (const model::KeptData& data : all)
+    if (data.kind == host_volume || data.kind == mount) folders.push_back(data.what);
+  const bool can_be_pinned = count_of(seen.group) == 1 && canaries_of(seen.group) == 0;
+  if (!folders.empty())
+    return {all.begin()->kind == mount ? "bind_mount" : "host_volume",
+            fmt::format("each node has its own copy of {}, unless that is shared storage", fmt::join(folders, " and ")),
+            can_be_pinned ? "keep the group on the node with the data" : ""};
+  for (const model::KeptData& data : all) {
     if (data.kind != remote_volume && seen.step.kind == Step::Kind::lost_node)
       return {"ephemeral_disk", "the ephemeral_disk is lost with its node", "keep lasting data in a CSI volume"};
     if (data.kind == sticky_disk)

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 #include <array>
 
+#include "core/model/kept_data.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/scenario/needs/job_traits.hpp"
 
@@ -70,7 +71,7 @@ class GroupJudge {
                            std::ranges::count(of_one, blame.code) > 0;
     out_.push_back({kind_, seen_.step.node, seen_.group.name, level, std::move(what),
                     without_harm(std::move(blame), seen_.group), seen_.serving_before(), measured.fewest_serving,
-                    seen_.serving_after(), can_be_out ? measured.without_instance : core::Duration{}, is_single});
+                    seen_.serving_after(), can_be_out ? measured.unanswered : core::Duration{}, is_single});
   }
 
   bool have_main_tasks_run() const {
@@ -132,7 +133,7 @@ class GroupJudge {
       return say(Level::failed, fmt::format("had no instance{}", *while_away == 0 ? " at the end" : while_away),
                  blame_for_shortfall(seen_));
     if (measured.fewest_serving == 0)
-      say(Level::failed, "had no instance for " + seconds_text(measured.without_instance), blame_for_outage(seen_));
+      say(Level::failed, "had no instance for " + seconds_text(measured.unanswered), blame_for_outage(seen_));
     if (after < wanted())
       return say(Level::failed, fmt::format("stayed at {} of {}{}", after, counted(wanted(), "instance"), while_away),
                  blame_for_shortfall(seen_));
@@ -151,10 +152,33 @@ class GroupJudge {
         core::jobspec::serves_unchecked(seen_.group) && !services_of(seen_.group).empty())
       say(Level::warning, fmt::format("was listed for {} before it could answer", seconds_text(measured.warming_up)),
           {"no_check", "its service has no check", "add one"});
-    if (const Blame blame = blame_for_lost_data(seen_); !blame.code.empty())
-      say(Level::warning, "started on another node without its data", blame);
+    if (measured.fewest_serving > 0 && measured.unanswered > core::Duration{})
+      say(Level::warning, "had no instance that could answer for " + seconds_text(measured.unanswered),
+          {"no_check", "no check makes a replacement wait for its start", "add one"});
+    warn_of_data();
+    const auto down = std::ranges::count_if(seen_.record.groups, [&](const auto& group) {
+      return group.second.fewest_serving == 0 && seen_.record.before.count(group.first, &Instance::serves) > 0;
+    });
+    if (down > 1 && measured.fewest_serving == 0)
+      say(Level::warning, fmt::format("is one of {} groups that went down together", down),
+          {"groups_together",
+           kind_ == Step::Kind::update
+               ? "max_parallel counts within a group, and all changed groups are updated at once"
+               : "they shared a node",
+           ""});
     if (kind_ == Step::Kind::drain && !seen_.record.drained_after && seen_.on_the_node() > 0 && is_still_on_the_node())
       say(Level::warning, "holds up the drain until its deadline", blame_for_shortfall(seen_));
+  }
+
+  void warn_of_data() {
+    if (const Blame blame = blame_for_lost_data(seen_); !blame.code.empty())
+      say(Level::warning, "started on another node without its data", blame);
+    if (kind_ != Step::Kind::update || is_batch(seen_.job) || !model::data_of(seen_.group).empty()) return;
+    const std::string word = core::jobspec::stateful_name_of(seen_.group);
+    if (word.empty()) return;
+    say(Level::warning, "starts empty after each replacement",
+        {"no_storage", fmt::format("it has no volume, although the name \"{}\" suggests data", word),
+         "if that must last, back it up and add a volume"});
   }
 
   bool is_still_on_the_node() const {
@@ -173,6 +197,7 @@ class GroupJudge {
       return is_complete(one) && seen_.before(one.alloc->previous_allocation) != nullptr;
     };
     if (!seen_.step.node.empty() && seen_.on_the_node() == 0) return;
+    warn_of_data();
     const std::int64_t complete = seen_.record.after.count(seen_.group.name, is_complete);
     const std::int64_t repeated = seen_.record.after.count(seen_.group.name, is_repeated);
     if (complete == 0 || complete < wanted())

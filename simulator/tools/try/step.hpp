@@ -29,6 +29,7 @@ struct GroupRecord {
   core::Duration without_instance{};  // time during which no instance served
   core::Duration warming_up{};        // time during which an instance served before it could answer
   std::set<std::string> tasks_run{};  // that had a process at some time
+  core::Duration unanswered{};        // like `without_instance`, but also while all that served were warming up
 };
 
 struct StepRecord {

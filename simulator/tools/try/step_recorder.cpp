@@ -67,6 +67,7 @@ void StepRecorder::account_until(TrueTime time) {
   const auto serves_too_early = [](const Instance& one) { return one.serves() && one.is_warming_up; };
   for (auto& [name, group] : open_->groups) {
     if (view_.count(name, &Instance::serves) == 0) group.without_instance += span;
+    if (view_.count(name, serves_too_early) == view_.count(name, &Instance::serves)) group.unanswered += span;
     if (view_.count(name, serves_too_early) > 0) group.warming_up += span;
   }
 }
