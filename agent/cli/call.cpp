@@ -7,7 +7,9 @@
 #include <variant>
 
 #include <fmt/format.h>
+#include <utility>
 
+#include "agent/cli/connections/connections.hpp"
 #include "agent/cli/output/go_data.hpp"
 #include "core/template/template.hpp"
 
@@ -108,7 +110,18 @@ bool Call::parse() {
     *declared_ = std::move(all);
     return false;
   }
+  ApiOptions& options = api_.options();
+  const std::string usual_address = std::exchange(options.address, "");
   auto parsed = all.parse(given_);
+  const auto set = [&](const char* name) {
+    const auto value = io_.environment.find(name);
+    return value != io_.environment.end() && !value->second.empty();
+  };
+  if (options.address.empty() && set("NOMAD_ADDR")) options.address = usual_address;
+  const bool had_namespace = !options.name_space.empty();
+  const auto connected = command_.asks ? Connections(io_).complete(options) : std::expected<void, std::string>();
+  if (options.address.empty()) options.address = usual_address;
+  if (!had_namespace && !options.name_space.empty()) usual_namespace_ = options.name_space;
   if (!parsed && parsed.error().help) {
     print_help();
     return false;
@@ -119,12 +132,12 @@ bool Call::parse() {
     exit_ = 1;
     return false;
   }
+  if (!connected) {
+    exit_ = fail("Error reading the connection: " + connected.error());
+    return false;
+  }
   args = std::move(*parsed);
-  asked_namespace_ = api_.options().name_space;
-  const auto set = [&](const char* name) {
-    const auto value = io_.environment.find(name);
-    return value != io_.environment.end() && !value->second.empty();
-  };
+  asked_namespace_ = options.name_space;
   const bool refused = no_color_ || set("NOMAD_CLI_NO_COLOR") || set("NO_COLOR");
   const bool forced = force_color_ || set("NOMAD_CLI_FORCE_COLOR") || set("CLICOLOR_FORCE");
   paint_.on = force_color_ || (!refused && (forced || io_.is_terminal));

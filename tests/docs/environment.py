@@ -18,6 +18,8 @@ _INTERNAL = {"COMP_LINE", "COMP_POINT", "GRPC_TIMEOUT"}
 SECTIONS = {
     "Command line": {
         "NOMAD_ADDR": "Address of the agent (`-address`). Default: `http://127.0.0.1:4646`",
+        "NOMAD_CONNECTION": "[Named connection](../operating/connections.md) to use in place of the current one",
+        "SUDO_UID": "Under `sudo`, the user whose browser may also use the proxy of `nomad ui`",
         "NOMAD_REGION": "Region of requests (`-region`)",
         "NOMAD_NAMESPACE": "Namespace of requests (`-namespace`)",
         "NOMAD_TOKEN": "Secret ID of the ACL token (`-token`)",
@@ -65,7 +67,7 @@ SECTIONS = {
     },
     "Other": {
         "GITHUB_*": "Set by GitHub Actions. `nomad-sim` then writes [annotations and a summary](../simulator/reports.md)",
-        "HOME PATH SHELL TERM LD_LIBRARY_PATH": "These have their usual meaning",
+        "HOME PATH SHELL TERM LD_LIBRARY_PATH XDG_CONFIG_HOME": "These have their usual meaning",
     },
 }
 

@@ -11,8 +11,11 @@
 
 #include <fmt/format.h>
 #include <boost/json/object.hpp>
+#include <utility>
 
 #include "agent/cli/call.hpp"
+#include "agent/cli/connections/connections.hpp"
+#include "io-real/net/http/browser_proxy.hpp"
 
 namespace agent::cli {
 namespace {
@@ -41,6 +44,25 @@ std::expected<std::string, int> ui_path_of(Call& call, const std::string& prefix
     return std::unexpected(
         call.fail(fmt::format("Multiple matches found for id {}\n\n{}", quoted(prefix), join(matches, "\n"))));
   return path;
+}
+
+int serve_ui(Call& call, const std::string& path, std::uint16_t port, bool show_url) {
+  if (!call.io().runs_programs) return call.fail("The proxy cannot be simulated");
+  Api& api = call.api();
+  if (const auto reached = api.get("/v1/agent/ui"); !reached && reached.error().status != 404)
+    return call.fail("Error querying the agent: " + reached.error().text);
+  const std::string with_query = api.url_of("", {});
+  const std::string origin = with_query.substr(0, with_query.find('?'));
+  const std::string page = api.url_of(path.empty() ? "/ui/" : path, {}).substr(origin.size());
+  const auto announce = [&](const std::string& url) {
+    call.output(fmt::format("URL for web UI: {}\nIt reaches {} with your credentials until you press Ctrl-C.", url,
+                            api.options().address));
+    if (show_url) return;
+    if (const auto opened = open_in_browser(call.io(), url); !opened)
+      call.warn("Open the URL yourself: " + opened.error());
+  };
+  return call.fail("Error starting the proxy: " +
+                   io_real::net::http::serve_browser({api.by_hand("GET", origin), port, page}, announce));
 }
 
 }  // namespace
@@ -75,12 +97,23 @@ std::expected<void, std::string> open_in_browser(const Streams& io, std::string 
 
 int open_ui(Call& call) {
   bool authenticate = false, show_url = false;
+  std::optional<bool> proxy;
+  std::int64_t port = 0;
   call.flags.add("authenticate", authenticate, "Exchange your ACL token for a one-time token and add it to the URL.")
-      .add("show-url", show_url, "Print the URL instead of opening a browser.");
+      .add("show-url", show_url, "Print the URL instead of opening a browser.")
+      .add("port", port, "Local port of the proxy. Default: any free port.")
+      .add("proxy", proxy,
+           "Serve the UI on 127.0.0.1 with your token and certificate, until interrupted. This is the default with "
+           "-port, and "
+           "with a named connection unless -authenticate or -show-url is given.");
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes no or one optional argument, [<identifier>]");
   const auto path = call.args.empty() ? std::string() : ui_path_of(call, call.args[0]);
   if (!path) return path.error();
+  if (!std::in_range<std::uint16_t>(port)) return call.usage("-port must be from 0 to 65535");
+  if (proxy.value_or(port != 0 ||
+                     (!authenticate && !show_url && Connections(call.io()).applies_to(call.api().options()))))
+    return serve_ui(call, *path, static_cast<std::uint16_t>(port), show_url);
   Query query;
   if (authenticate) {
     const auto token = call.api().put("/v1/acl/token/onetime");

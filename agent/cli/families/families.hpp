@@ -18,6 +18,7 @@ constexpr Command family(std::string_view name, std::string_view synopsis) {
 std::span<const Command> acl_family();
 std::span<const Command> agent_family();
 std::span<const Command> alloc_family();
+std::span<const Command> connection_family();
 std::span<const Command> deployment_family();
 std::span<const Command> enterprise_family();
 std::span<const Command> eval_family();

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/call.hpp"
+#include "agent/cli/connections/connections.hpp"
 #include "agent/cli/files.hpp"
 #include "agent/cli/migrate/from_api.hpp"
 #include "agent/cli/migrate/from_archive.hpp"
@@ -35,7 +36,7 @@ std::expected<migrate::Findings, std::string> findings_in(Call& call, const std:
                                        source.contains(':') ? " (an address begins with http:// or https://)" : ""));
   }
   ApiOptions& options = call.api().options();
-  options.address = source;
+  Connections(call.io()).redirect(options, source);
   options.name_space.clear();
   options.patience = migrate_timeout;
   return migrate::check_cluster(call.api(), zones);

@@ -1,4 +1,5 @@
 #include "agent/cli/migrate/old_cluster.hpp"
+#include "agent/cli/connections/connections.hpp"
 
 #include <chrono>
 #include <set>
@@ -50,7 +51,7 @@ std::expected<Api, std::string> connect_to_old_cluster(Call& call, const std::st
     return std::unexpected(
         fmt::format("found {}, expected an address that begins with http:// or https://", quoted(address)));
   ApiOptions options = call.api().options();
-  options.address = address;
+  Connections(call.io()).redirect(options, address);
   options.name_space.clear();
   options.patience = old_cluster_timeout;
   Api old(call.io(), std::move(options));

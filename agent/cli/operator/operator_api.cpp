@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/call.hpp"
+#include "agent/cli/connections/connections.hpp"
 #include "agent/cli/files.hpp"
 
 namespace agent::cli {
@@ -99,6 +100,9 @@ int operator_api(Call& call) {
     return call.usage(
         fmt::format("operator api accepts exactly 1 argument, but {} arguments were found", call.args.size()));
   if (flags.method.empty()) flags.method = call.io().has_input ? "POST" : "GET";
+  if (ApiOptions& options = call.api().options();
+      !call.args[0].starts_with('/') && !options.address.starts_with("unix:"))
+    Connections(call.io()).redirect(options, whole_url(call.args[0], options, ""));
   const std::string url = whole_url(call.args[0], call.api().options(), flags.filter);
   if (flags.dry_run) {
     call.output(curl_command(call, flags, url));

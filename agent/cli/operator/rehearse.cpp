@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/call.hpp"
+#include "agent/cli/connections/connections.hpp"
 
 namespace agent::cli {
 namespace {
@@ -110,6 +111,8 @@ int operator_rehearse(Call& call) {
   for (const auto& [name, value] : flags.given) words.push_back(fmt::format("-{}={}", name, value));
   words.emplace_back("--");
   words.insert(words.end(), call.args.begin(), call.args.end());
+  for (const auto& [name, value] : flags.given)
+    if (name == "from" && value.contains("://")) Connections(call.io()).redirect(call.api().options(), value);
   std::vector<std::string> environment = simulator_environment(call);
   std::error_code ignored;
   const std::filesystem::path folder = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path();

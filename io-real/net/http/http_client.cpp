@@ -107,7 +107,8 @@ std::string request_bytes(const HttpCall& call, const boost::urls::url_view& url
   for (const auto& [name, value] : call.headers) out += name + ": " + value + "\r\n";
   const bool has_body = !call.body.empty() || call.method == "POST" || call.method == "PUT";
   if (has_body) out += "Content-Length: " + std::to_string(call.body.size()) + "\r\n";
-  return out + "Connection: close\r\n\r\n" + call.body;
+  return out + (call.headers.contains("upgrade") ? "Connection: Upgrade" : "Connection: close") + "\r\n\r\n" +
+         call.body;
 }
 
 std::expected<HttpAnswer, std::string> read_answer(Line& line, const HttpCall& call, Clock::time_point deadline) {
@@ -155,7 +156,7 @@ std::expected<HttpAnswer, std::string> read_answer(Line& line, const HttpCall& c
 
 }  // namespace
 
-std::expected<HttpAnswer, std::string> request(const HttpCall& call) {
+std::expected<Line, std::string> send_request(const HttpCall& call, Deadline deadline) {
   const auto parsed = boost::urls::parse_uri(call.url);
   if (!parsed && !call.url.contains("://"))
     return std::unexpected("parse \"" + call.url + "\": an address must begin with http:// or https://");
@@ -168,7 +169,6 @@ std::expected<HttpAnswer, std::string> request(const HttpCall& call) {
   if (url.scheme() != "http" && !secure)
     return std::unexpected("unsupported protocol scheme \"" + std::string(url.scheme()) + "\"");
   if (url.host().empty()) return std::unexpected("http: no Host in request URL");
-  const auto deadline = deadline_after(call.timeout);
   const auto port = !url.port().empty() ? std::string(url.port()) : std::string(secure ? "443" : "80");
   TlsContext context;
   if (secure) {
@@ -185,7 +185,14 @@ std::expected<HttpAnswer, std::string> request(const HttpCall& call) {
     if (const auto secured = line.secure(context, verified_name(call.tls, url.host_address()), connected_by); !secured)
       return std::unexpected(secured.error());
   if (const auto sent = line.send(request_bytes(call, url), deadline); !sent) return std::unexpected(sent.error());
-  auto answer = read_answer(line, call, deadline);
+  return line;
+}
+
+std::expected<HttpAnswer, std::string> request(const HttpCall& call) {
+  const auto deadline = deadline_after(call.timeout);
+  auto line = send_request(call, deadline);
+  if (!line) return std::unexpected(line.error());
+  auto answer = read_answer(*line, call, deadline);
   if (!answer || answer->body.empty()) return answer;
   if (const auto coding = answer->headers.find("content-encoding");
       coding != answer->headers.end() && coding->second == "gzip") {

@@ -45,6 +45,9 @@ class Line {
   /// Waits for data and appends it to `into`.
   std::expected<Got, std::string> receive(std::string& into, Deadline deadline);
 
+  /// For poll(). Call receive() once before, because the handshake may have brought data along.
+  int descriptor() const { return socket_.get(); }
+
  private:
   std::expected<void, std::string> send_raw(std::string_view bytes, Deadline deadline);
 
@@ -52,5 +55,9 @@ class Line {
   std::unique_ptr<TlsChannel> tls_;
   std::string early_;  // application data that arrived together with the last handshake message
 };
+
+struct HttpCall;
+/// Connects and sends the request. The response is left on the line.
+std::expected<Line, std::string> send_request(const HttpCall& call, Deadline deadline);
 
 }  // namespace io_real::net::http

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "agent/cli/connections/connections.hpp"
 #include "agent/cli/files.hpp"
 #include "core/jobspec/api_json.hpp"
 #include "core/jobspec/canonicalize.hpp"
@@ -28,7 +29,7 @@ constexpr Duration api_timeout = std::chrono::minutes(1);
 
 std::expected<Capture, std::string> capture_of(Call& call, const std::string& from) {
   if (from.empty() || from.contains("://")) {
-    if (!from.empty()) call.api().options().address = from;
+    if (!from.empty()) agent::cli::Connections(call.io()).redirect(call.api().options(), from);
     call.api().options().patience = api_timeout;
     return capture_from_api(call.api(), core::WallTime{call.io().now()});
   }

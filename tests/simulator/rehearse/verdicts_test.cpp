@@ -7,7 +7,7 @@
 namespace tests::rehearse {
 namespace {
 
-class Verdicts : public WrittenTrial {
+class UsersVerdict : public WrittenTrial {
  protected:
   void expect(const std::string& expectation, const std::string& verdict, const std::string& words) {
     trial_.expectations = {expectation};
@@ -17,21 +17,21 @@ class Verdicts : public WrittenTrial {
   }
 };
 
-TEST_F(Verdicts, ARenamedGroupMustKeepTheJobsInstances) {
+TEST_F(UsersVerdict, ARenamedGroupMustKeepTheJobsInstances) {
   run({});
   update({});
   boost::replace_first(trial_.update, "group \"g\"", "group \"new\"");
   expect("counts", "FAILED", "web.new");
 }
 
-TEST_F(Verdicts, AnUpdateWithoutChecksMayStopAllThatAnswer) {
+TEST_F(UsersVerdict, AnUpdateWithoutChecksMayStopAllThatAnswer) {
   const std::string group = "count = 2\nnetwork {\nport \"http\" {}\n}";
   run({.group = group});
   update({.group = group, .task = new_version});
   expect("web >= 1", "UNPROVEN", "No check tells");
 }
 
-TEST_F(Verdicts, NodesMustAllowWhatTheNewVersionNeeds) {
+TEST_F(UsersVerdict, NodesMustAllowWhatTheNewVersionNeeds) {
   run({});
   update({});
   boost::replace_first(trial_.update, "\"raw_exec\"\nconfig {",
@@ -39,13 +39,13 @@ TEST_F(Verdicts, NodesMustAllowWhatTheNewVersionNeeds) {
   expect("deployed", "UNPROVEN", "driver.docker.privileged.enabled");
 }
 
-TEST_F(Verdicts, ANewKeyMayBeMissing) {
+TEST_F(UsersVerdict, ANewKeyMayBeMissing) {
   run({});
   update({.task = "template {\ndata = \"{{ key \\\"a/b\\\" }}\"\ndestination = \"local/a\"\n}"});
   expect("deployed", "UNPROVEN", "key \"a/b\"");
 }
 
-TEST_F(Verdicts, WhatIsUnderWayAtTheEndHasNotFailed) {
+TEST_F(UsersVerdict, WhatIsUnderWayAtTheEndHasNotFailed) {
   run({});
   update({.task = new_version});
   trial_.killed = first_client_;
