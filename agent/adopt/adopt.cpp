@@ -56,7 +56,9 @@ void check_groups(const adoption::Machine& machine, adoption::Findings& out) {
     for (const cli::migrate::Finding& finding : cli::migrate::check_job(job, {}))
       if (finding.severity == cli::migrate::Severity::blocked)
         out.blockers.push_back(
-            fmt::format("Allocation {}: {}", adoption::label_of(id, alloc.alloc.name), finding.message));
+            fmt::format("Allocation {}: {}. Change or stop the job under HashiCorp's Nomad; if that is paused, run "
+                        "\"nomad operator migrate resume\" first",
+                        adoption::label_of(id, alloc.alloc.name), finding.message));
   }
 }
 
@@ -160,6 +162,9 @@ class Adoption {
               options_.snapshot +
               " is from an earlier pause, so all later changes would be lost. Start HashiCorp's Nomad again, and "
               "run \"nomad operator migrate prepare\" with a new file");
+    else if (log->was_edited_after(cluster_.paused_at))
+      findings_.warnings.emplace_back(
+          "A job, variable or ACL object was changed after the snapshot. Repeat that change in the new cluster");
   }
 
   // A cluster without the imported state would give the tasks' templates empty answers, and then stop the tasks.

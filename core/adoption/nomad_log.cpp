@@ -14,7 +14,10 @@ namespace core::adoption {
 void NomadLog::add_entry(std::uint64_t index, std::uint64_t type, std::string_view data) {
   constexpr std::uint64_t command = 0;
   constexpr char sets_scheduler_config = 30;
+  constexpr std::array<char, 7> edits{4, 5, 19, 20, 21, 22, 50};
   first_ = std::min(first_, index);
+  if (type == command && !data.empty() && std::ranges::count(edits, data.front()) > 0 && !data.contains("/periodic-"))
+    last_edit_ = std::max(last_edit_, index);
   if (type == command && data.starts_with(sets_scheduler_config))
     last_scheduler_change_ = std::max(last_scheduler_change_, index);
 }

@@ -14,7 +14,8 @@ namespace {
 using Release = std::array<int, 3>;
 
 // Indexed by OldBehaviour.
-constexpr std::array<Release, 5> first_without{{{1, 10, 0}, {1, 10, 0}, {1, 10, 4}, {1, 11, 0}, {1, 11, 3}}};
+constexpr std::array<Release, 6> first_without{
+    {{1, 10, 0}, {1, 10, 0}, {1, 10, 4}, {1, 11, 0}, {1, 11, 3}, {1, 11, 3}}};
 
 constexpr std::pair<std::string_view, std::string_view> dispensable_fields[] = {
     {"AllocMetric", "NodePool"},

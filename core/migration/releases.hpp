@@ -22,7 +22,8 @@ enum class OldBehaviour {
   replaces_for_new_preferences,    // a changed spread or affinity replaces the allocations
   deletes_services_of_down_nodes,  // also while it is paused
   drains_batch_jobs_differently,
-  updates_system_jobs_blindly,  // without waiting for health; 1.11.0 to 1.11.2 wait unreliably
+  updates_system_jobs_blindly,     // without waiting for health; 1.11.0 to 1.11.2 wait unreliably
+  overlooks_self_stopping_groups,  // on a disconnected node; seen in 1.9.7 and not in 1.11.3
 };
 /// An unknown version may have any of them.
 bool has_behaviour(std::string_view version, OldBehaviour behaviour);

@@ -137,6 +137,7 @@ class MigrateStatusTest(support.TestCase):
         tags = self.old.lists["/v1/agent/members"]["Members"][0]["Tags"]
         tags["build"] = "2.1.1"
         self.assertIn("has not been tested", self.migrate("prepare", "-dry-run", self.old.address, file, code=3))
+        self.assertIn("not writable", self.migrate("prepare", self.old.address, file + "/x", code=1))
         tags["build"] = "1.7.7"
         self.assertIn("Upgrade it", self.migrate("prepare", self.old.address, file, code=1))
         self.assertFalse(self.old.config["PauseEvalBroker"] or os.path.exists(file))

@@ -85,11 +85,13 @@ class Moves(moving_test.Moving):
         first, second = (os.path.join(self.folder, name) for name in ("first.snap", "second.snap"))
         for command in f"prepare {agent.address} {first}", f"resume {agent.address}", f"prepare {agent.address} {second}":
             self.run_nomad(agent, f"nomad operator migrate {command}")
+        self.run_nomad(agent, "nomad var put late a=b")
         agent.signal(signal.SIGINT)
         agent.ended()
-        code, _, errors = agent.nomad("operator", "migrate", "adopt", "-config", agent.config, "-first-server", "-snapshot", first)
-        self.assertEqual((code, "from an earlier pause" in errors), (1, True), errors)
-        self.run_nomad(agent, f"nomad operator migrate adopt -first-server -snapshot {second}")
+        adopt = ("operator", "migrate", "adopt", "-config", agent.config, "-first-server", "-snapshot")
+        for file, wanted, words in (first, 1, "from an earlier pause"), (second, 0, "changed after the snapshot"):
+            code, _, errors = agent.nomad(*adopt, file)
+            self.assertEqual((code, words in errors), (wanted, True), errors)
 
 
 class Rehearsals(verdict_trials.VerdictTrials):

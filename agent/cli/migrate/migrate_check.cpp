@@ -4,6 +4,8 @@
 #include <string>
 
 #include <fmt/format.h>
+#include <unistd.h>
+#include <filesystem>
 
 #include "agent/cli/call.hpp"
 #include "agent/cli/connections/connections.hpp"
@@ -111,17 +113,27 @@ int operator_migrate_prepare(Call& call) {
   if (saves && file_exists(call.io(), call.args[1]))
     return call.usage("Destination file already exists: " + quoted(call.args[1]) +
                       ". It may be outdated: remove it, and prepare again before you adopt a machine");
+  if (saves && ::access((std::filesystem::path(call.args[1]).parent_path() / ".").c_str(), W_OK) != 0)
+    return call.fail("Error: the folder of " + quoted(call.args[1]) + " is missing or not writable");
   const auto keys = key_service_of(call, keyring_paths);
   if (!keys) return call.fail(keys.error());
   auto old = migrate::connect_to_old_cluster(call, call.args[0]);
+  if (!old && dry_run) return call.fail("Error reading the cluster: " + old.error());
   if (old) {
     const migrate::Findings found = findings_before_pause(call, *old, *keys);
     call.output(migrate::findings_text(found) + '\n');
-    if (dry_run) return migrate::exit_code_of(found);
+    if (migrate::is_blocked({.jobs = found.jobs}))
+      call.warn(
+          "Change or stop each blocked job before the pause: \"adopt\" refuses a machine that runs one, also after "
+          "-force.");
+    if (dry_run) {
+      call.output("Nothing was paused or saved");
+      return migrate::exit_code_of(found);
+    }
     if (!force && migrate::is_blocked(found))
       return call.fail(
           "Nothing was paused or saved. Resolve these findings in the old cluster, and run this command again. "
-          "-force accepts their consequences.");
+          "-force pauses it anyway.");
   }
   const auto paused = old ? migrate::pause_old_cluster(*old) : std::unexpected(old.error());
   if (!paused)

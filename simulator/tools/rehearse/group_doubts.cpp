@@ -105,12 +105,13 @@ class GroupDoubts {
           {"No check tells when a new instance of ", " can answer. Add one, or state starts_in in a scenario file."},
           {.lowest = updates + drains > group.before - group.lowest, .outages = true});
     const bool lost_a_node = departures_for(group, node_died) + departures_for(group, node_cut_off) > 0;
-    if (lost_a_node && !replica_.knows_heartbeats)
-      doubts_.add_if_touching(group, {"The heartbeat settings are unknown, so ", " may recover later."},
+    if (times.has_unknown_poststop)
+      doubts_.add_if_touching(group, {"A poststop task of ", " has never run, and a replacement may wait for it."},
                               {.outages = true});
     const bool was_stopped = !lost_a_node || updates + drains + group.restarted > 0;
-    const Duration chance = rounds * (times.longer_start + (was_stopped ? times.longer_stop : Duration{})) +
-                            (lost_a_node ? facts_.later_detection : Duration{}) + further_restarts(group, traits);
+    const Duration chance =
+        rounds * (times.longer_start + (was_stopped ? times.longer_stop + times.longer_cleanup : Duration{})) +
+        (lost_a_node ? facts_.later_detection : Duration{}) + further_restarts(group, traits);
     doubts_.add_if_touching(group,
                             {"Heartbeats, start times and stop times (up to kill_timeout) vary, so ",
                              fmt::format(" may recover up to {} later.", span_text(chance))},

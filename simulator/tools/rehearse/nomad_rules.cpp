@@ -13,6 +13,7 @@
 #include "core/jobspec/support.hpp"
 #include "core/jobspec/traits.hpp"
 #include "core/migration/releases.hpp"
+#include "core/scheduler/disconnect.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/tools/rehearse/doubt_list.hpp"
 #include "simulator/tools/rehearse/plot.hpp"
@@ -135,6 +136,10 @@ constexpr NomadDifference nomad_differences[] = {
     {NomadDifference::Weight::doubt, [](const GroupHistory& group) { return group.is("batch") && group.is_drained; },
      "This release of HashiCorp's Nomad has other rules for running {} again after a drain.",
      OldBehaviour::drains_batch_jobs_differently},
+    {NomadDifference::Weight::doubt,
+     [](const GroupHistory& group) { return group.lost_a_node && core::scheduler::client_stop_time(*group.spec); },
+     "This release of HashiCorp's Nomad may not replace {} while another job keeps its node \"disconnected\".",
+     OldBehaviour::overlooks_self_stopping_groups},
     {NomadDifference::Weight::assumption,
      [](const GroupHistory& group) { return group.is_updated && group.seen->lost > 0; },
      "HashiCorp's Nomad replaces the same instances of {}. It may choose other nodes, because it counts the old "

@@ -328,12 +328,16 @@ bool Rehearsal::is_recovering(const GroupOutcome& group) const {
 }
 
 // What is still under way when the time is up has not failed. It is judged as if it succeeded now, and gets a doubt.
+// So is a time that rests on assumed settings.
 void Rehearsal::judge_what_has_ended(Outcome& outcome) const {
+  const bool assumes_heartbeats = !replica_.knows_heartbeats && observer_->fastest_detection();
   Outcome at_best = outcome;
   for (Rollout& rollout : at_best.rollouts)
     if (rollout.status == "running") rollout.status = "successful";
-  for (GroupOutcome& group : at_best.groups)
+  for (GroupOutcome& group : at_best.groups) {
     if (is_recovering(group)) group.after = group.count;
+    if (assumes_heartbeats && group.lost > 0) group.below_count_for = {};
+  }
   judge(plot_.expectations, at_best);
   outcome.error = at_best.error;
   outcome.failed = at_best.failed;
@@ -342,6 +346,10 @@ void Rehearsal::judge_what_has_ended(Outcome& outcome) const {
     if (is_recovering(group))
       doubts.add_if_touching(group, {"The rehearsal ends while ", " is recovering. Use a longer -for."},
                              {.recovery = true});
+  for (const GroupOutcome& group : outcome.groups)
+    if (assumes_heartbeats && group.lost > 0)
+      doubts.add_if_touching(group, {"The heartbeat settings are unknown, so ", " may recover sooner or later."},
+                             {.outages = true});
   std::move(doubts).finish();
 }
 

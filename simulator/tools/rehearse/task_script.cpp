@@ -72,6 +72,13 @@ Duration TaskScript::start_time(const model::Allocation& alloc, const model::Tas
 std::optional<Duration> TaskScript::run_time(const model::Allocation& alloc, const model::Task& task,
                                              const TaskSamples& own) {
   const TrueTime now = cluster_.world().now();
+  if (task.lifecycle && now >= story_begins_ && (task.lifecycle->sidecar || task.lifecycle->hook == "poststop")) {
+    UsedTimes& used = used_times_[group_key_of(alloc)];
+    const std::vector<Duration>& samples = task.lifecycle->sidecar ? own.stops : own.runs;
+    used.has_unknown_poststop |= !task.lifecycle->sidecar && samples.empty();
+    used.longer_cleanup =
+        std::max(used.longer_cleanup, samples.empty() ? task.kill_timeout.value_or(Duration{}) : range_of(samples));
+  }
   if (task.lifecycle && task.lifecycle->sidecar) return std::nullopt;
   if (task.lifecycle) return now < story_begins_ ? Duration{} : one_of(own.runs, unknown_time);
   if (!is_batch(alloc.job->type)) return std::nullopt;

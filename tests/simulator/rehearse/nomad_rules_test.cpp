@@ -128,6 +128,13 @@ TEST_F(NomadDifferences, AnOlderReleaseFollowsPreventRescheduleOnLost) {
   expect_doubt("prevent_reschedule_on_lost");
 }
 
+TEST_F(NomadDifferences, AnOlderReleaseOverlooksAGroupThatStopsItself) {
+  run({.group = "count = 2\nstop_after_client_disconnect = \"10s\""});
+  trial_.killed = first_client_;
+  version_ = "1.9.7";
+  expect_doubt("may not replace web.g");
+}
+
 TEST_F(NomadDifferences, TemplatesFailWithoutServers) {
   run({.task = "template {\ndata = \"{{ nomadService \\\"db\\\" }}\"\ndestination = \"local/db\"\n}"});
   trial_.killed = {"server-1", "leader"};

@@ -39,6 +39,15 @@ TEST_F(UsersVerdict, NodesMustAllowWhatTheNewVersionNeeds) {
   expect("deployed", "UNPROVEN", "driver.docker.privileged.enabled");
 }
 
+TEST_F(UsersVerdict, APoststopTaskThatHasNeverRunMayTakeLong) {
+  const std::string group =
+      "task \"backup\" {\ndriver = \"raw_exec\"\nconfig { command = \"/bin/true\" }\nlifecycle { hook = \"poststop\" "
+      "}\n}";
+  run({.group = group});
+  update({.group = group, .task = new_version});
+  expect("recovered within 1m", "UNPROVEN", "poststop");
+}
+
 TEST_F(UsersVerdict, ANewKeyMayBeMissing) {
   run({});
   update({.task = "template {\ndata = \"{{ key \\\"a/b\\\" }}\"\ndestination = \"local/a\"\n}"});
