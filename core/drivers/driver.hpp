@@ -239,6 +239,8 @@ class Driver {
   }
   /// Called once the end of a run is on disk, so that no later agent will ask the driver how it ended.
   virtual void exit_stored(Now /*now*/, const world::TaskKey& /*key*/, Out& /*out*/) {}
+  /// The tasks that have been reported as exited, but whose processes may remain until the driver has removed them.
+  virtual std::vector<world::TaskKey> being_removed() const { return {}; }
   /// Cleans up after a task that will not run again or whose allocation is being removed.
   virtual void forget(Now /*now*/, const world::TaskKey& /*key*/, Out& /*out*/) {}
 

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/client/node/drivers.hpp"
 #include "core/model/capacity.hpp"
 #include "core/model/device_use.hpp"
 #include "core/model/host_ports.hpp"
@@ -229,6 +230,12 @@ bool Allocations::is_blocked(const model::Allocation& alloc, const std::vector<s
     if (const AllocRunner* const other = find(id); other != nullptr && id != alloc.id && !other->ended()) return true;
   for (const std::string& id : alloc.preempted_allocations)
     if (const AllocRunner* const other = find(id); other != nullptr && !other->is_waiting() && !other->ended())
+      return true;
+  for (const world::TaskKey& key : facilities_.drivers.being_removed())
+    if (const AllocRunner* const other = find(key.alloc_id);
+        other != nullptr && key.alloc_id != alloc.id &&
+        (model::share_a_device(alloc.allocated_resources, other->alloc().allocated_resources) ||
+         share_a_port(alloc, other->alloc())))
       return true;
   const model::VolumeUses volumes = model::volume_uses(alloc, "host");
   for (const std::string& id : holdings_.rivals_of(alloc)) {

@@ -293,4 +293,11 @@ void Drivers::run_program(Turn& turn, Entry& entry, world::RunProgram program) {
       });
 }
 
+std::vector<world::TaskKey> Drivers::being_removed() const {
+  std::vector<world::TaskKey> out;
+  for (const auto& [name, entry] : drivers_)
+    for (world::TaskKey& key : entry.driver->being_removed()) out.push_back(std::move(key));
+  return out;
+}
+
 }  // namespace core::client

@@ -54,6 +54,8 @@ class Drivers {
   bool are_all_detected() const;
   /// See Driver::is_away.
   bool is_away(const model::Task& task) const;
+  /// See Driver::being_removed.
+  std::vector<world::TaskKey> being_removed() const;
 
   using Use = base::FunctionRef<void(drivers::Driver&, drivers::Out&)>;
   /// Calls `what` with the named driver, then forwards the driver's effects and events. Returns false if the driver
