@@ -1,5 +1,8 @@
 #include "core/scheduler/update_rule.hpp"
 
+#include <algorithm>
+
+#include "core/base/text.hpp"
 #include "core/scheduler/job_diff.hpp"
 
 namespace core::scheduler {
@@ -27,7 +30,7 @@ bool UpdateRule::can_stay(const model::Allocation& alloc, const model::TaskGroup
   if (slot == no_slot || alloc.terminal()) {
     // An ineligible, draining or disconnected node may keep its existing allocations.
     const auto node = snapshot_.node(alloc.node_id);
-    return node == nullptr || meets_constraints(*node, group);
+    return node == nullptr || (meets_constraints(*node, group) && !breaks_new_distinctness(alloc, *node, group));
   }
   selector_.stop(alloc);
   bool fits = selector_.can_stay(group, slot, alloc.allocated_resources);
@@ -54,6 +57,34 @@ bool UpdateRule::meets_constraints(const model::Node& node, const model::TaskGro
   auto found = rules_.find(group.name);
   if (found == rules_.end()) found = rules_.emplace(group.name, Rules{JobRules(job_), GroupRules(group, false)}).first;
   return found->second.of_job.refuses(node).empty() && found->second.of_group.refuses(node).empty();
+}
+
+// Distinct knows only the nodes that take allocations. A draining or silent node loses its allocations anyway.
+bool UpdateRule::breaks_new_distinctness(const model::Allocation& alloc, const model::Node& node,
+                                         const model::TaskGroup& group) const {
+  if (alloc.terminal() || node.status != model::NodeStatus::ready || node.drain_strategy) return false;
+  const auto breaks = [&](const model::Constraint& rule, bool is_of_job) {
+    const auto& before = is_of_job ? alloc.job->constraints : alloc.job->find_group(group.name)->constraints;
+    const auto is_same = [&](const model::Constraint& old) {
+      return old.operand == rule.operand && old.l_target == rule.l_target && old.r_target == rule.r_target;
+    };
+    if (!looks_at_allocations(rule) || rule.r_target == "false" || std::ranges::any_of(before, is_same)) return false;
+    const bool is_by_host = rule.operand == "distinct_hosts";
+    const Target property(is_by_host ? std::string_view("${node.unique.id}") : rule.l_target);
+    std::int64_t others = 0;
+    snapshot_.allocs_of_job(job_.namespace_, job_.id, [&](const state::Ref<model::Allocation>& other) {
+      if (other->id == alloc.id || other->terminal() || cluster_.is_stopped(*other) ||
+          (!is_of_job && other->task_group != group.name))
+        return true;
+      const auto host = snapshot_.node(other->node_id);
+      others += host != nullptr && property.resolve(*host) == property.resolve(node) ? 1 : 0;
+      return true;
+    });
+    return !property.resolve(node) ||
+           others >= (is_by_host ? 1 : std::max(base::parse_number<int>(rule.r_target).value_or(1), 1));
+  };
+  return std::ranges::any_of(job_.constraints, [&](const auto& rule) { return breaks(rule, true); }) ||
+         std::ranges::any_of(group.constraints, [&](const auto& rule) { return breaks(rule, false); });
 }
 
 }  // namespace core::scheduler

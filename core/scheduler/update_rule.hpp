@@ -34,6 +34,8 @@ class UpdateRule {
  private:
   bool can_stay(const model::Allocation& alloc, const model::TaskGroup& group);
   bool meets_constraints(const model::Node& node, const model::TaskGroup& group);
+  bool breaks_new_distinctness(const model::Allocation& alloc, const model::Node& node,
+                               const model::TaskGroup& group) const;
 
   struct Rules {
     JobRules of_job;

@@ -194,6 +194,20 @@ TEST_F(ServiceRepair, MovesWhatANewConstraintExcludesFromAnIneligibleNode) {
   EXPECT_NE(of_release("a").at(0)->node_id, node);
 }
 
+TEST_F(ServiceRepair, AppliesANewDistinctConstraintOnAnIneligibleNode) {
+  for (const char* const node : {"n1", "n2", "n3"}) world.set_status(node, NodeStatus::down);
+  model::Job job = service(3, "a", 3);
+  deploy(job);
+  world.set_status("n1", NodeStatus::ready);
+  state::UpdateNodeEligibility closing;
+  closing.node_id = of_release("a").at(0)->node_id;
+  closing.eligibility = model::Eligibility::ineligible;
+  world.apply(closing);
+  job.constraints.push_back({"${node.unique.id}", "2", "distinct_property"});
+  deploy(job);
+  EXPECT_EQ(std::ranges::count_if(of_release("a"), [](const auto& alloc) { return alloc->node_id == "n1"; }), 1);
+}
+
 TEST_F(ServiceRepair, MovesOnlyOneOfTwoThatMayNoLongerShareANode) {
   for (const char* const node : {"n1", "n2", "n3"}) world.set_status(node, NodeStatus::down);
   model::Job job = service(2, "a", 2);
