@@ -74,7 +74,7 @@ class Connections(support.TestCase):
 
     def test_bad_input_loses_nothing(self):
         for words, *arguments in (("exists", "add", "prod"), ("invalid name", "remove", ".."), ("no connection", "use", "x"),
-                                  ("Adress", "add", "x", self.write("bad", '{"Adress": "x"}'))):
+                                  ("a name", "add", "ada.connection"), ("Adress", "add", "x", self.write("bad", '{"Adress": "x"}'))):
             self.assertIn(words, self.type("admin", "connection", *arguments, code=1))
         self.type("admin", "acl", "token", "list")
         pathlib.Path(self.folder, "admin/.config/nomad/connections/prod/connection.json").write_text("{")
@@ -106,7 +106,7 @@ class Connections(support.TestCase):
         self.assertTrue(any(b"JobRegistered" in line for line in events))
         for headers in ({}, {"Cookie": own["Cookie"] + "0"}, own | {"Host": "example.com"}, own | {"Origin": "null"},
                         own | {"Origin": "http://127.0.0.1:1"}, own | {"Sec-Fetch-Site": "same-site"}):
-            self.assertEqual(self.ask("/v1/status/leader", headers).status, 403, headers)
+            self.assertIn(self.ask("/v1/status/leader", headers).status, (401, 403), headers)
         upgrade = {"Connection": "Upgrade", "Upgrade": "websocket", "Sec-WebSocket-Version": "13",
                    "Sec-WebSocket-Key": "A" * 22 + "=="}
         self.assertEqual(self.ask("/v1/client/allocation/x/exec?ws_handshake=true", own | upgrade).status, 101)

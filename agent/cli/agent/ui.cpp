@@ -105,14 +105,13 @@ int open_ui(Call& call) {
       .add("proxy", proxy,
            "Serve the UI on 127.0.0.1 with your token and certificate, until interrupted. This is the default with "
            "-port, and "
-           "with a named connection unless -authenticate or -show-url is given.");
+           "with a named connection unless -authenticate is given.");
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes no or one optional argument, [<identifier>]");
   const auto path = call.args.empty() ? std::string() : ui_path_of(call, call.args[0]);
   if (!path) return path.error();
   if (!std::in_range<std::uint16_t>(port)) return call.usage("-port must be from 0 to 65535");
-  if (proxy.value_or(port != 0 ||
-                     (!authenticate && !show_url && Connections(call.io()).applies_to(call.api().options()))))
+  if (proxy.value_or(port != 0 || (!authenticate && Connections(call.io()).applies_to(call.api().options()))))
     return serve_ui(call, *path, static_cast<std::uint16_t>(port), show_url);
   Query query;
   if (authenticate) {

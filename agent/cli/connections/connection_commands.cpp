@@ -25,8 +25,10 @@ std::expected<std::string, std::string> policy_for_access(Api& api, const std::s
     if (const auto found = api.get("/v1/namespace/" + url_escaped(name_space)); !found)
       return std::unexpected(found.error().text);
   std::string name = fmt::format("connection-{}{}", access, name_space == "*" ? "" : '-' + name_space);
-  const std::string rules =
-      fmt::format("namespace \"{}\" {{\n  policy = \"{}\"\n}}\nnode {{\n  policy = \"read\"\n}}\n", name_space, access);
+  const std::string rules = fmt::format(
+      "namespace \"{}\" {{\n  policy = \"{}\"\n  capabilities = [\"read-logs\"]\n}}\nnode {{\n  policy = "
+      "\"read\"\n}}\n",
+      name_space, access);
   const std::string path = "/v1/acl/policy/" + url_escaped(name);
   const auto stored = api.get(path);
   if (stored && text(*stored, "Rules") != rules)
@@ -120,6 +122,8 @@ int connection_create(Call& call) {
     return fail(
         fmt::format("write {}: {}{}", path, written.error(), is_revoked ? "" : ". Delete the token " + accessor));
   }
+  if (connection->address.contains("://127.") || connection->address.contains("://localhost"))
+    call.warn("Warning: the file has a loopback address, which works only on this machine");
   call.output(fmt::format(
       "Wrote {0} for {1}. It is secret, and expires at {2}.\n\nTo use it:    nomad connection add NAME {0}\n"
       "To revoke it: nomad acl token delete {3}",
@@ -133,6 +137,8 @@ int connection_add(Call& call) {
     return call.usage("This command takes one or two arguments: <name> [<file>]");
   const auto fail = [&](const std::string& why) { return call.fail("Error adding the connection: " + why); };
   const bool has_file = call.args.size() == 2;
+  if (!has_file && (is_file(call.io(), call.args[0]) || call.args[0].ends_with(".connection")))
+    return call.usage("Give the connection a name: nomad connection add NAME " + call.args[0]);
   const auto bytes = has_file ? read_input(call.io(), call.args[1]) : "";
   if (!bytes) return fail(bytes.error());
   const auto connection = has_file ? parse_connection(*bytes) : connection_of(call.io(), call.api().options());

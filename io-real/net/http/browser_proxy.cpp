@@ -103,7 +103,7 @@ class BrowserSession {
     const auto is_ours = [&](std::string_view cookie) { return is_same_secret(cookie, cookie_); };
     if (!request.target.starts_with('/') ||
         std::ranges::none_of(core::base::split(request.headers["cookie"], "; "), is_ours))
-      return answer_browser(browser, "403 Forbidden", "Open the address that \"nomad ui\" has printed.\n");
+      return answer_browser(browser, "401 Unauthorized", "Open the address that \"nomad ui\" has printed.\n");
     auto agent = send_request(forwarded(std::move(request)), Deadline::clock::now() + browser_timeout);
     if (!agent) return answer_browser(browser, "502 Bad Gateway", agent.error());
     relay_both_ways(browser, *agent);
