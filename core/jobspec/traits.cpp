@@ -18,7 +18,7 @@ constexpr std::string_view stateful_words =
     "activemq broker cassandra clickhouse cockroach consul couchdb database db elasticsearch etcd gitea gitlab "
     "influxdb jenkins kafka ldap loki mariadb memcached minecraft minio mongo mongod mongodb mosquitto mssql mysql "
     "mysqld nats neo4j openldap opensearch postgres postgresql prometheus rabbitmq redis registry solr valkey vault "
-    "zookeeper";
+    "qemu zookeeper";
 
 std::string stateful_word_in(std::string_view name) {
   const auto words = base::split<std::string>(base::lower_case(name.substr(name.rfind('/') + 1)), "-_.:@ ");
@@ -26,7 +26,7 @@ std::string stateful_word_in(std::string_view name) {
     return std::ranges::find_first_of(words, base::split(list, " "));
   };
   const auto found = first_of(stateful_words);
-  return found == words.end() || first_of("admin exporter proxy runner ui") != words.end() ? "" : *found;
+  return found == words.end() || first_of("admin esm exporter proxy runner ui") != words.end() ? "" : *found;
 }
 
 bool has_distinct_hosts(const std::vector<model::Constraint>& constraints) {
@@ -134,7 +134,8 @@ std::string stateful_name_of(const model::TaskGroup& group) {
   for (const model::Task& task : group.tasks) {
     if (task.lifecycle && !task.lifecycle->sidecar) continue;
     const describe::LooseJson config(task.config);
-    for (const std::string& name : {config["image"].text(), config["command"].text(), task.name, group.name})
+    for (const std::string& name :
+         {config["image"].text(), config["command"].text(), task.name, group.name, task.driver})
       if (std::string word = stateful_word_in(name); !word.empty()) return word;
   }
   return "";
@@ -145,8 +146,12 @@ std::string sign_of_state(const model::TaskGroup& group) {
   if (group.prevent_reschedule_on_lost || group.stop_after_client_disconnect ||
       (group.disconnect && (group.disconnect->replace == false || group.disconnect->stop_on_client_after)))
     return "its disconnect settings forbid a second copy";
-  for (const model::Task& task : group.tasks)
+  for (const model::Task& task : group.tasks) {
+    if (task.driver == "qemu") return "it is a virtual machine with its own disk";
+    if (task.csi_plugin_config && task.csi_plugin_config->type != "controller")
+      return "it is a CSI plugin that its node's volumes need";
     if (!describe::LooseJson(task.config, "devices").value().is_null()) return "it uses a device of its host";
+  }
   const std::string word = stateful_name_of(group);
   return word.empty() ? "" : fmt::format("the name \"{}\" suggests that it has state", word);
 }

@@ -137,6 +137,7 @@ void Consul::register_service(const json::object& asked) {
     schedules_[std::string(one.at("CheckID").as_string())] = {interval.value_or(core::Duration{})};
     checks_[one.at("CheckID").as_string()] = json::object{{"CheckID", one.at("CheckID")},
                                                           {"ServiceID", id},
+                                                          {"Name", member(one, "Name", "")},
                                                           {"Status", member(one, "Status", "critical")},
                                                           {"Output", ""},
                                                           {"Target", member(one, "HTTP", member(one, "TCP", ""))}};

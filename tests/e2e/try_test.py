@@ -146,12 +146,11 @@ class Blames(Trying):
         overlap = block("update", start_before_stop=True) + block("migrate", start_before_stop=True)
         self.assert_blames(job(count=1, group=CHECKED + overlap), 1, ["lost node: count_one"])
 
-    def test_only_a_web_service_without_signs_of_state_is_told_of_a_second_instance(self):
-        web = job(count=1, group=CHECKED.replace('"tcp"', '"http"\n path = "/"'))
-        for text, is_told in ((web, True), (job(count=1, group=CHECKED), False), (with_data(web), False),
-                              (web.replace("example/api", "bitnami/redis"), False)):
-            ran = self.simulate("try", self.write("web.nomad", text))
-            self.assertEqual(("count = 2" in ran.stdout, "start_before_stop" in ran.stdout), (is_told, is_told), ran.stdout)
+    def test_no_second_instance_is_advised_and_a_canary_beside_data_gets_a_warning(self):
+        for text in job(count=1, group=CHECKED), with_data(job(count=1)):
+            self.assertNotRegex(self.simulate("try", self.write("web.nomad", text)).stdout, "count = 2|start_before_stop")
+        text = with_data(job(count=1, group=block("update", canary=1)))
+        self.assertIn("ran a further copy", self.simulate("try", self.write("web.nomad", text)).stdout)
 
     def test_the_outage_of_one_instance_comes_last_and_can_be_accepted(self):
         said = self.simulate("try", self.write("web.nomad", with_data(job(count=1)))).stdout
@@ -164,7 +163,7 @@ class Blames(Trying):
         store = job(count=1).replace("example/api", "mongo")
         group = store[store.index("group"):store.rindex("}")]
         said = self.simulate("try", self.write("web.nomad", store.replace(group, group + group.replace("api", "two")))).stdout
-        self.assertIn("starts empty after each replacement", said)
+        self.assertIn("loses all that it has written", said)
         self.assertIn("2 groups that went down together", said)
         said = self.simulate("try", "--start-time", "2m", self.write("web.nomad", job())).stdout
         self.assertIn("had no instance that could answer", said)
@@ -207,7 +206,7 @@ class Blames(Trying):
     def test_warnings_do_not_fail(self):
         unchecked = CHECKED[:CHECKED.index("  check")] + "}\n"
         self.assert_blames(job(group=unchecked + block("update", canary=1) + block("ephemeral_disk", migrate=True)), 0,
-                           ["update: no_check", "update: manual_promotion", "lost node: ephemeral_disk"])
+                           ["update: no_check", "update: manual_promotion", "update: second_copy", "lost node: ephemeral_disk"])
 
     def test_a_check_that_always_fails(self):
         check = block("check", name="alive", type="script", command="sh", args=["-c", "exit 2"], interval="5s", timeout="1s")

@@ -19,6 +19,7 @@ class LongRunTest(checkout.TestCase):
             self.program(f"scripts/{name}", f'echo "{name} $*" >> build/calls\n[ ! -e build/{name} ] || . build/{name}')
         self.program("build/bin/go", "")
         self.environment |= {"OTHER_NOMAD_BIN": "nomad", "OTHER_NOMAD_SOURCE": "nomad", "NOMAD_SAMPLE": "",
+                             "NOMAD_1_9_BIN": "nomad", "NOMAD_1_11_BIN": "nomad",
                              "PATH": f"{self.root}/build/bin:{self.environment['PATH']}"}
         self.commit()
 

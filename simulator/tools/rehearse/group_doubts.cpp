@@ -22,7 +22,9 @@ class GroupDoubts {
     for (const Departure& departure : facts.departures)
       departures_[group_key_of(*departure.alloc)].push_back(&departure);
     for (const GroupOutcome& group : outcome.groups)
-      if (has_changed(group) && dependencies().offers_services(group_key_of(group))) providers_.push_back(&group);
+      if ((has_changed(group) || replica.stand_ins.traits_of(group_key_of(group)).changes_listings) &&
+          dependencies().offers_services(group_key_of(group)))
+        providers_.push_back(&group);
   }
 
   void add_all() && {
@@ -175,7 +177,8 @@ class GroupDoubts {
     const Uncertainty fails{.recovery = true, .lowest = true, .outages = true};
     for (const std::string& need : traits.new_needs)
       if (!need.starts_with("nomadVar ") || !replica_.variable_paths)
-        doubts_.add_if_touching(group, {"The new version of ", " needs " + need + ", which may be missing."}, fails);
+        doubts_.add_if_touching(
+            group, {"The new version of ", " needs " + need + ", which a rehearsal cannot confirm."}, fails);
     const JobRef job = facts_.state == nullptr ? nullptr : facts_.state->job(group.namespace_, group.job);
     if (traits.attributes.empty() || job == nullptr || job->find_group(group.group) == nullptr) return;
     const core::scheduler::JobRules job_rules(*job);

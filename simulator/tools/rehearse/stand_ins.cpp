@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <iterator>
 
 #include "core/client/node/node.hpp"
@@ -49,6 +50,12 @@ bool ignores_a_check(const model::TaskGroup& group) {
 
 void add_traits(GroupTraits& into, const model::TaskGroup& group) {
   into.has_checks |= has_checks(group);
+  for (const model::Service& one : core::jobspec::all_services(group))
+    into.listings.insert(fmt::format("{}", std::tie(one.name, one.tags, one.meta, one.address, one.port_label)));
+  for (const model::ServiceCheck& check : core::jobspec::all_checks(group))
+    if (const auto& restart = check.check_restart; restart && restart->limit > 0)
+      into.needs.insert(fmt::format("to start within {} because of check_restart",
+                                    span_text(restart->grace + (restart->limit - 1) * check.interval)));
   into.serves_unchecked |= core::jobspec::serves_unchecked(group);
   into.updates_wait_for_checks &= health_includes_checks(group);
   into.drains_wait_for_checks &= !ignores_a_check(group) && (!group.migrate || group.migrate->health_check == "checks");
@@ -142,6 +149,7 @@ JobRef JobStandIns::of(const JobRef& real, bool fails) {
     GroupTraits submitted;
     add_traits(submitted, group);
     GroupTraits& known = traits_[{real->namespace_, real->id, group.name}];
+    known.changes_listings |= submitted.listings != known.listings;
     std::ranges::set_difference(submitted.needs, known.needs, std::inserter(known.new_needs, known.new_needs.end()));
   }
   note(*real);

@@ -34,6 +34,8 @@ struct GroupTraits {
   /// What its tasks need and the cluster does not show, such as a secret. Only a submitted version has the new ones.
   std::set<std::string> needs{};
   std::set<std::string> new_needs{};
+  std::set<std::string> listings{};  // what templates can read about each of its services
+  bool changes_listings = false;
 };
 
 /// Whether an allocation's health in a deployment tells that all its checks pass.

@@ -78,7 +78,9 @@ std::string Answer::text(bool with_assumptions) const {
       out += printed_line(
           fmt::format("{:<9}{}: {}", name_of(finding.level), name_of(finding.step), sentence_of(request.job, finding)));
   if (!ordered.empty() && ordered.back().is_of_single_instance && ordered.back().level == Finding::Level::failed)
-    out += "note     one instance is down while it is replaced; --accept-single-instance makes that a warning\n";
+    out +=
+        "note     a single instance is down while it is replaced, and loses what it keeps outside volumes; "
+        "--accept-single-instance accepts that\n";
   for (const checkers::Violation& violation : trial.result.violations)
     out += printed_line(fmt::format("{:<9}the simulator's rule {} at {}: {}", name_of(Finding::Level::unproven),
                                     violation.invariant, time_text(violation.at), violation.what));

@@ -77,13 +77,7 @@ Blame blame_for_single_instance(const Evidence& seen) {
   if (replacement != nullptr)
     return {"no_overlap",
             "start_before_stop could not overlap the instances: " + replacement->alloc->handover->obstacle, ""};
-  // Only a web service is likely to be made for several instances.
-  if (std::ranges::count(core::jobspec::all_checks(seen.group), "http", &model::ServiceCheck::type) == 0)
-    return {"count_one", "count = 1", ""};
-  const char* const other_way = seen.step.kind == Step::Kind::update  ? " or update.start_before_stop"
-                                : seen.step.kind == Step::Kind::drain ? " or migrate.start_before_stop"
-                                                                      : "";
-  return {"count_one", "count = 1", fmt::format("if it keeps no state of its own, set count = 2{}", other_way)};
+  return {"count_one", "count = 1", ""};  // a job file cannot show that a second instance is safe
 }
 
 Blame blame_for_update(const Evidence& seen) {

@@ -173,12 +173,17 @@ class GroupJudge {
   void warn_of_data() {
     if (const Blame blame = blame_for_lost_data(seen_); !blame.code.empty())
       say(Level::warning, "started on another node without its data", blame);
-    if (kind_ != Step::Kind::update || is_batch(seen_.job) || !model::data_of(seen_.group).empty()) return;
+    if (kind_ != Step::Kind::update || is_batch(seen_.job)) return;
+    const std::string sign = core::jobspec::sign_of_state(seen_.group);
+    if (!sign.empty() &&
+        (canaries_of(seen_.group) > 0 || (seen_.serving_before() == 1 && seen_.measured().fewest_serving > 0)))
+      say(Level::warning, "ran a further copy, which may start empty or write to the same data",
+          {"second_copy", "its update overlaps the instances, and " + sign,
+           "unless the program is made for that, let the old instance stop first"});
     const std::string word = core::jobspec::stateful_name_of(seen_.group);
-    if (word.empty()) return;
-    say(Level::warning, "starts empty after each replacement",
-        {"no_storage", fmt::format("it has no volume, although the name \"{}\" suggests data", word),
-         "if that must last, back it up and add a volume"});
+    if (!word.empty() && model::data_of(seen_.group).empty())
+      say(Level::warning, "loses all that it has written whenever it is replaced",
+          {"no_storage", fmt::format("it has no volume, although the name \"{}\" suggests data", word), ""});
   }
 
   bool is_still_on_the_node() const {

@@ -236,6 +236,14 @@ TEST(NomadArchive, ListsUnknownFieldsAndEnterpriseRecords) {
                                       "Enterprise type 66 (1): only Nomad Enterprise has such records"}));
 }
 
+TEST(NomadArchive, NamesAnUnknownFieldOfAllocationsOnce) {
+  const auto of_later_release = [](json::object& alloc) { alloc["Queue"].emplace_object()["Fifo"].emplace_object(); };
+  const NomadState read = read_nomad_state(shop_with(4, of_later_release)).value();
+  ASSERT_EQ(read.losses.size(), 1U);
+  EXPECT_EQ(read.losses[0].kind, "fields");
+  EXPECT_TRUE(read.losses[0].text.contains("Allocation.Queue"));
+}
+
 TEST(NomadArchive, IsRefusedWithThePlaceOfItsDamage) {
   const auto error_of = [](const server::ArchiveFiles& files) {
     const auto read = read_nomad_state(files);
@@ -245,7 +253,7 @@ TEST(NomadArchive, IsRefusedWithThePlaceOfItsDamage) {
   EXPECT_TRUE(error_of(shop_with(1, [](json::object& job) {
                 job["TaskGroups"].at(0).at("Count") = "3";
               })).ends_with("TaskGroups.Count: the value has the wrong type or is out of range"));
-  EXPECT_TRUE(error_of(shop_with(0, same, "\x28\x80")).ends_with("have no records of type 40"));
+  EXPECT_TRUE(error_of(shop_with(0, same, "\x28\x80")).ends_with("does not know records of type 40"));
   EXPECT_TRUE(error_of(shop_with(0, same, "\x01\x81")).contains("truncated"));
   EXPECT_TRUE(error_of(shop_with(0, same, "\x01" + std::string(100, '\x91'))).contains("nested too deep"));
   const std::string keys_in_keys = std::string(20, '\x81') + "\xa1k" + std::string(20, '\xc0');

@@ -85,7 +85,7 @@ TEST(Histories, AFailedSuccessorIsKeptWhileItsPredecessorRuns) {
 }
 
 TEST(Histories, ADrainDoesNotWaitForItsOwnPortBesideADistinctProperty) {
-  expect_to_hold(758886231, "drain client-1 within 3600s", true);
+  expect_to_hold(758886231, "drain client-2 within 3600s", true);
 }
 
 TEST(Histories, ASeedIsOneRun) {

@@ -48,6 +48,23 @@ TEST_F(UsersVerdict, APoststopTaskThatHasNeverRunMayTakeLong) {
   expect("recovered within 1m", "UNPROVEN", "poststop");
 }
 
+TEST_F(UsersVerdict, ANewTagMayRestartTheReadersOfAService) {
+  run({.group = checked_service});
+  run({.id = "proxy",
+       .task =
+           "template {\ndata = \"{{ range nomadService `web` }}{{ .Tags }}{{ end }}\"\ndestination = \"local/a\"\n}"});
+  update({.group = checked_service});
+  boost::replace_first(trial_.update, "provider", "tags = [\"v2\"]\nprovider");
+  expect("proxy >= 1", "UNPROVEN", "may restart proxy.g");
+}
+
+TEST_F(UsersVerdict, ANewCheckRestartMayKillASlowStart) {
+  run({.group = checked_service});
+  update({.group = checked_service, .task = new_version});
+  boost::replace_first(trial_.update, "provider", "check_restart { limit = 2 }\nprovider");
+  expect("deployed", "UNPROVEN", "check_restart");
+}
+
 TEST_F(UsersVerdict, ANewKeyMayBeMissing) {
   run({});
   update({.task = "template {\ndata = \"{{ key \\\"a/b\\\" }}\"\ndestination = \"local/a\"\n}"});
