@@ -93,6 +93,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"updated-while-prepared", "5 allocations updated in place"},
         Found{"left-while-leader-was-down", "server-1 exits with code 0: left"},
         Found{"device-after-false-exit", "lxc of client-2 gives wrong responses during WaitTask"},
+        Found{"lost-before-restore", "the state is restored from a snapshot"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     Files disk;
     const auto file = parse_replay_file(

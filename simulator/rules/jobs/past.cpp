@@ -140,7 +140,7 @@ void Past::take_ending(const Change& change, const Alloc& before, const model::A
     ending.how = How::failed;
   } else if (!is_batch(*after.job)) {
     return;
-  } else if (was_cut_short(after)) {
+  } else if (after.client_status == model::ClientStatus::lost || was_cut_short(after)) {
     if (!is_per_node(*after.job)) return;
     ending.how = How::interrupted;
   }
