@@ -74,7 +74,8 @@ class Connections(support.TestCase):
 
     def test_bad_input_loses_nothing(self):
         for words, *arguments in (("exists", "add", "prod"), ("invalid name", "remove", ".."), ("no connection", "use", "x"),
-                                  ("a name", "add", "ada.connection"), ("Adress", "add", "x", self.write("bad", '{"Adress": "x"}'))):
+                                  ("a name", "add", "ada.connection"),
+                                  ("Adress", "add", "x", self.write("bad", '{"Adress": "x"}'))):
             self.assertIn(words, self.type("admin", "connection", *arguments, code=1))
         self.type("admin", "acl", "token", "list")
         pathlib.Path(self.folder, "admin/.config/nomad/connections/prod/connection.json").write_text("{")
@@ -83,7 +84,8 @@ class Connections(support.TestCase):
         self.assertEqual(self.type("admin", "connection", "list"), "No connections\n")
 
     def open_proxy(self):
-        proxy = self.enterContext(subprocess.Popen([support.NOMAD, "ui"], env={"HOME": f"{self.folder}/admin", "PATH": "/nowhere"},
+        proxy = self.enterContext(subprocess.Popen([support.NOMAD, "ui"],
+                                                   env={"HOME": f"{self.folder}/admin", "PATH": "/nowhere"},
                                                    stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True))
         self.addCleanup(proxy.kill)
         self.url = urllib.parse.urlsplit(proxy.stdout.readline().split()[-1])

@@ -8,6 +8,7 @@
 #include "agent/cli/migrate/findings.hpp"
 #include "core/cron/time_zones.hpp"
 #include "core/migration/key_service.hpp"
+#include "core/server/archive/archive_files.hpp"
 #include "core/server/archive/gzip_reader.hpp"
 
 namespace agent::cli::migrate {

@@ -77,10 +77,10 @@ std::string Answer::text(bool with_assumptions) const {
         warned.insert(sentence_of(request.job, finding)).second)
       out += printed_line(
           fmt::format("{:<9}{}: {}", name_of(finding.level), name_of(finding.step), sentence_of(request.job, finding)));
-  if (!ordered.empty() && ordered.back().is_of_single_instance && ordered.back().level == Finding::Level::failed)
-    out +=
-        "note     a single instance is down while it is replaced, and loses what it keeps outside volumes; "
-        "--accept-single-instance accepts that\n";
+  if (!ordered.empty() && ordered.back().is_of_single_instance)
+    out += fmt::format(
+        "note     a single instance is down while it is replaced, and loses what it keeps outside volumes{}\n",
+        ordered.back().level == Finding::Level::failed ? "; --accept-single-instance accepts that" : "");
   for (const checkers::Violation& violation : trial.result.violations)
     out += printed_line(fmt::format("{:<9}the simulator's rule {} at {}: {}", name_of(Finding::Level::unproven),
                                     violation.invariant, time_text(violation.at), violation.what));

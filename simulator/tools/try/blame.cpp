@@ -186,7 +186,8 @@ Blame blame_for_lost_data(const Evidence& seen) {
   if (!folders.empty())
     return {all.begin()->kind == mount ? "bind_mount" : "host_volume",
             fmt::format("each node has its own copy of {}, unless that is shared storage", fmt::join(folders, " and ")),
-            can_be_pinned ? "keep the group on the node with the data" : ""};
+            can_be_pinned ? "if it is local, pin the group to its node, and accept that it is down while that node is"
+                          : ""};
   for (const model::KeptData& data : all) {
     if (data.kind != remote_volume && seen.step.kind == Step::Kind::lost_node)
       return {"ephemeral_disk", "the ephemeral_disk is lost with its node", "keep lasting data in a CSI volume"};
