@@ -76,10 +76,10 @@ class Effects(Rehearsing):
         self.assertNotIn("do-not-read-this", said)
 
         self.deploy("proxy", group=on("a"), task=template("{{ range nomadServices }}{{ .Name }}{{ end }}"))
-        said = self.rehearse(4, "-drain", "b.example.com", "-expect", "proxy >= 1", "-expect", "rolls >= 1")
+        said = self.rehearse(4, "-drain", "b.example.com", "-expect", "proxy >= 1", "-expect", "reader >= 1")
         self.assertIn("UNPROVEN: A template may restart proxy.work", said)
         self.assertIn("UNPROVEN: proxy >= 1", said)
-        self.assertIn("HELD: rolls >= 1", said)
+        self.assertIn("HELD: reader >= 1", said)
 
     def test_templates_that_would_fail_or_wait(self):
         self.deploy("queue", group=on("b.example.com") + service("queue"))
