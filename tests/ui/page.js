@@ -15,8 +15,9 @@ window.user = {
 
   click(name, near) {
     const element = this.find('a, button, summary, input[type=checkbox]', name, near);
-    element?.click();
-    return Boolean(element);
+    if (!element || element.disabled) return false;
+    element.click();
+    return true;
   },
 
   select(name) {
