@@ -73,6 +73,8 @@ class Library:
         types = {name for name, what in released if what == "type"}
         classes = types - {name for name, what in released if what.startswith("alias ")}
         renamed = {name: target for name in classes for target in self.targets(name, "alias")}
+        renamed |= {name: target + name.removeprefix(outer) for outer, target in renamed.items()
+                    for name in classes if name.startswith(f"{outer}::")}  # nested types move with their class
         renamed |= {name: names[0] for names in self.declared.variants.values() for name in names}
         expected = {self.declared.shortened(Fact(name, re.sub(r"[\w:]+", lambda word: renamed.get(word[0], word[0]), what))):
                     headers for (name, what), headers in released.items()}
