@@ -58,7 +58,9 @@ std::string hostname_of_containers(const TaskPlace& any) {
   }
   std::string name = any.alloc.id;
   std::erase(name, '-');
-  return name.substr(0, container_name_length);
+  name = name.substr(0, container_name_length);
+  // Resolvers read a name of decimal digits as an IP address, and do not look it up.
+  return name.find_first_not_of("0123456789") == std::string::npos ? 'a' + name : name;
 }
 
 // Replaces Docker's alias "host-gateway" with the host's IP address. The container engine cannot do this, because the

@@ -191,6 +191,13 @@ TEST(Container, HasItsOptionsInTheFilesOfItsGroupsNetwork) {
   EXPECT_EQ(PlacedTask("docker", "bridge", R"({"extra_hosts": ["a:b"]})").hosts(), "invalid IP address \"a:b\"");
 }
 
+TEST(Container, HasNoNumberAsItsHostname) {
+  PlacedTask placed("docker", "bridge");
+  EXPECT_EQ(hostname_of(placed.place()), "013d598ab28f");
+  placed.alloc.id = "74698686-2247-4694-af15-cfe660c0d4f6";
+  EXPECT_EQ(hostname_of(placed.place()), "a746986862247");
+}
+
 TEST(Container, IsListedWithItsOwnAddressInANamedNetworkOrWhenAsked) {
   PlacedTask placed("docker", "host", R"({"port_map": {"old": 81}})");
   placed.handle.address = "172.17.0.2";
