@@ -85,7 +85,8 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"healthy-while-cancelled", "Cancelled because no node can run the job"},
         Found{"canary-beside-new-node", "started, with 1 canary"},
         Found{"ended-before-restore", "the state is restored from a snapshot"},
-        Found{"held-job-loses-node", "client-3 is down"}, Found{"handle-not-kept", "client-2 starts again"},
+        Found{"held-job-loses-node", "client-3 is down"},
+        Found{"handle-not-kept", "client-2 starts again"},
         Found{"poststop-without-plugin", "1 task failed (could not mount CSI volume shared"},
         Found{"registered-with-own-server", "client-1 is elected leader of term 4"},
         Found{"drain-behind-plan", "drain of client-1 started"},
@@ -93,7 +94,9 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"updated-while-prepared", "5 allocations updated in place"},
         Found{"left-while-leader-was-down", "server-1 exits with code 0: left"},
         Found{"device-after-false-exit", "lxc of client-2 gives wrong responses during WaitTask"},
+        Found{"destroyed-without-exit-status", "calls to the driver and device plugins are back to normal"},
         Found{"lost-before-restore", "the state is restored from a snapshot"},
+        Found{"dispatched-beside-unseen-peer", "dispatch gen-2 with token t3, 3 times concurrently"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     Files disk;
     const auto file = parse_replay_file(

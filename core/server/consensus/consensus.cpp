@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/server/consensus/refusals.hpp"
+#include "core/server/consensus/repeated_dispatch.hpp"
 #include "core/server/world_effects.hpp"
 #include "core/state/limits.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
@@ -292,6 +293,14 @@ void Consensus::tell_waiting(const std::string& what, bool left_out, world::Effe
 raft::ProposalId Consensus::propose(Now now, state::Command command, std::vector<Output>& out, world::Effects& effects,
                                     Wish wish) {
   const raft::ProposalId id{++last_proposal_};
+  if (const auto* const job = base::get_if<state::RegisterJob>(&command);
+      job != nullptr && job->once_per_token && level() < 3) {
+    propose_gathered(now, out, effects);
+    if (raft() != nullptr && repeats_dispatch(*job, state_, raft()->log())) {
+      out.push_back(ProposalFailed{id, "a job is being dispatched with this idempotency token: try again"});
+      return id;
+    }
+  }
   auto encoded = encode_command({std::move(command)}, level(), wish, config_.version, state_.level().level);
   if (!encoded) {
     tell_waiting(encoded.error(), false, effects);
