@@ -87,7 +87,8 @@ class MigrateCheckTest(support.TestCase):
         refusal = new.type("operator", "snapshot", "restore", archive, code=1)
         left = sorted(line.removeprefix("  * ") for line in refusal.splitlines() if line.startswith("  * "))
         self.assertEqual(len(left), 1)
-        self.assertEqual([one["Message"] for one in live["Cluster"]], [f"Cannot be imported: {one}" for one in left])
+        advice = "Each cluster could give the lock to a holder. Stop the job that uses it until the move is over"
+        self.assertEqual([one["Message"] for one in live["Cluster"]], [f"Cannot be imported: {left[0]}. {advice}"])
         new.type("operator", "snapshot", "restore", "-leave-behind", archive)
         for file in files:
             new.type("job", "run", "-detach", file)
