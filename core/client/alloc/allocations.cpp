@@ -234,7 +234,9 @@ bool Allocations::is_blocked(const model::Allocation& alloc, const std::vector<s
   for (const world::TaskKey& key : facilities_.drivers.being_removed())
     if (const AllocRunner* const other = find(key.alloc_id);
         other != nullptr && key.alloc_id != alloc.id &&
-        (model::share_a_device(alloc.allocated_resources, other->alloc().allocated_resources) ||
+        (std::ranges::count(predecessors, key.alloc_id) > 0 ||
+         std::ranges::count(alloc.preempted_allocations, key.alloc_id) > 0 ||
+         model::share_a_device(alloc.allocated_resources, other->alloc().allocated_resources) ||
          share_a_port(alloc, other->alloc())))
       return true;
   const model::VolumeUses volumes = model::volume_uses(alloc, "host");
