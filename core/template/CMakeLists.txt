@@ -1,7 +1,7 @@
 # Go's text/template with consul-template's functions. Rendering is pure and has resource limits.
 add_library(core_template STATIC)
 target_sources(core_template
-  PRIVATE base64.cpp certificate.cpp consul_records.cpp containers.cpp digest.cpp env_file.cpp evaluator.cpp format.cpp function.cpp go_time.cpp go_values.cpp json.cpp lexer.cpp
+  PRIVATE base64.cpp consul_records.cpp containers.cpp digest.cpp env_file.cpp evaluator.cpp format.cpp function.cpp go_time.cpp go_values.cpp json.cpp lexer.cpp
     literal.cpp parse_json.cpp parser.cpp print.cpp record_builder.cpp records.cpp regex.cpp source.cpp template.cpp text.cpp toml.cpp tree.cpp
     unicode.cpp value.cpp vault_records.cpp yaml_read.cpp yaml_write.cpp
     functions/arithmetic.cpp functions/collections.cpp functions/comparisons.cpp functions/debug.cpp functions/encoders.cpp

@@ -1,4 +1,7 @@
 #include "agent/cli/setup/certificates.hpp"
+#include "core/base/address.hpp"
+#include "core/base/check.hpp"
+#include "core/crypto/certificate.hpp"
 
 #include <arpa/inet.h>
 #include <openssl/bio.h>
@@ -16,6 +19,8 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <openssl/rand.h>
+#include <algorithm>
 
 namespace agent::cli {
 namespace {
@@ -28,12 +33,8 @@ struct Free {
   }
 };
 using Certificate = std::unique_ptr<X509, Free<::X509_free>>;
-using Key = std::unique_ptr<EVP_PKEY, Free<::EVP_PKEY_free>>;
 using Number = std::unique_ptr<BIGNUM, Free<::BN_free>>;
 using Bytes = std::unique_ptr<BIO, Free<::BIO_free>>;
-
-constexpr int serial_bits = 127;  // leaves the sign bit clear
-constexpr std::int64_t seconds_a_day = 24 * 60 * 60;
 
 std::string openssl_error() {
   const char* const reason = ::ERR_reason_error_string(::ERR_get_error());
@@ -58,15 +59,6 @@ std::string text_of(const ASN1_STRING* text) {
   return out;
 }
 
-template <class Write>
-std::string to_pem(Write write) {
-  const Bytes out(::BIO_new(::BIO_s_mem()));
-  write(out.get());
-  char* begin = nullptr;
-  const long size = BIO_get_mem_data(out.get(), &begin);
-  return {begin, static_cast<std::size_t>(size)};
-}
-
 Bytes from_text(std::string_view text) { return Bytes(::BIO_new_mem_buf(text.data(), static_cast<int>(text.size()))); }
 
 std::expected<Certificate, std::string> certificate_of(std::string_view pem) {
@@ -79,59 +71,28 @@ std::expected<Certificate, std::string> certificate_of(std::string_view pem) {
   return out;
 }
 
-bool extend(X509* certificate, X509* issuer, int what, const std::string& value) {
-  X509V3_CTX context;
-  X509V3_set_ctx_nodb(&context);
-  ::X509V3_set_ctx(&context, issuer, certificate, nullptr, nullptr, 0);
-  X509_EXTENSION* const extension = ::X509V3_EXT_conf_nid(nullptr, &context, what, value.c_str());
-  if (extension == nullptr) return false;
-  const bool added = ::X509_add_ext(certificate, extension, -1) == 1;
-  ::X509_EXTENSION_free(extension);
-  return added;
-}
-
-struct Unsigned {
-  Certificate certificate;
-  Key key;
-};
-
-std::expected<Unsigned, std::string> begin_certificate(std::int64_t days) {
-  Unsigned out{Certificate(::X509_new()), Key(::EVP_EC_gen("P-256"))};
-  const Number serial(::BN_new());
-  if (!out.certificate || !out.key || !serial) return std::unexpected(openssl_error());
-  ::BN_rand(serial.get(), serial_bits, BN_RAND_TOP_ANY, BN_RAND_BOTTOM_ANY);
-  ::BN_to_ASN1_INTEGER(serial.get(), ::X509_get_serialNumber(out.certificate.get()));
-  ::X509_set_version(out.certificate.get(), X509_VERSION_3);
-  const std::time_t now = std::time(nullptr);
-  ::ASN1_TIME_set(::X509_getm_notBefore(out.certificate.get()), now);
-  if (::ASN1_TIME_set(::X509_getm_notAfter(out.certificate.get()), now + days * seconds_a_day) == nullptr)
-    return std::unexpected("the certificate's validity period is too long");
-  ::X509_set_pubkey(out.certificate.get(), out.key.get());
-  return out;
-}
-
-bool add_name(X509_NAME* subject, const char* field, const std::string& value) {
-  return value.empty() ||
-         ::X509_NAME_add_entry_by_txt(subject, field, MBSTRING_UTF8,
-                                      reinterpret_cast<const unsigned char*>(value.c_str()), -1, -1, 0) == 1;
-}
-
-KeyPair in_pem(const Unsigned& made) {
-  return {to_pem([&](BIO* out) { ::PEM_write_bio_X509(out, made.certificate.get()); }), to_pem([&](BIO* out) {
-            ::PEM_write_bio_PrivateKey_traditional(out, made.key.get(), nullptr, nullptr, 0, nullptr, nullptr);
-          })};
-}
-
-// OpenSSL treats commas and newlines as separators, so a name must not contain them.
 bool is_dns_name(std::string_view name) {
   constexpr std::string_view letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.*";
   return !name.empty() && name.find_first_not_of(letters) == std::string_view::npos;
 }
 
-std::string joined(const std::vector<std::string>& names, const char* before) {
-  std::string out;
-  for (const std::string& each : names) out += (out.empty() ? "" : ",") + std::string(before) + each;
+core::crypto::CertificateRequest request_for_new_key(std::int64_t days) {
+  constexpr std::int64_t too_many_days = 4'000'000;
+  core::crypto::CertificateRequest out;
+  out.not_before = out.not_after = core::WallTime{0} + std::chrono::seconds(std::time(nullptr));
+  out.extra_days = std::chrono::days(std::min(days, too_many_days));
+  out.key = core::crypto::generate_key(core::crypto::KeyKind::ecdsa, random_secret());
+  out.secret = random_secret();
+  out.is_for_agents = true;
   return out;
+}
+
+std::expected<KeyPair, std::string> issue(const core::crypto::CertificateRequest& request) {
+  for (const std::string& name : request.is_authority ? request.permitted_domains : request.dns_names)
+    if (!is_dns_name(name)) return std::unexpected(fmt::format("\"{}\" is not a DNS name", name));
+  auto certificate = core::crypto::issue_certificate(request);
+  if (!certificate) return std::unexpected(certificate.error());
+  return KeyPair{std::move(*certificate), request.key};
 }
 
 std::string ip_text(const ASN1_OCTET_STRING* ip) {
@@ -170,78 +131,45 @@ void read_names(const X509* certificate, CertificateInfo& into) {
   ::NAME_CONSTRAINTS_free(limits);
 }
 
-// Verifies the certificate against the CA, including the CA's name constraints, as a peer would. Returns an error
-// message, or "" if the certificate is valid.
-std::string refused_by(X509* authority, X509* certificate) {
-  std::unique_ptr<X509_STORE, Free<::X509_STORE_free>> store(::X509_STORE_new());
-  std::unique_ptr<X509_STORE_CTX, Free<::X509_STORE_CTX_free>> context(::X509_STORE_CTX_new());
-  ::X509_STORE_add_cert(store.get(), authority);
-  ::X509_STORE_CTX_init(context.get(), store.get(), certificate, nullptr);
-  if (::X509_verify_cert(context.get()) == 1) return {};
-  const int why = ::X509_STORE_CTX_get_error(context.get());
-  return std::string("x509: ") + ::X509_verify_cert_error_string(why);
-}
-
 }  // namespace
 
 std::expected<KeyPair, std::string> make_authority(const NewAuthority& wanted) {
-  auto made = begin_certificate(wanted.days);
-  if (!made) return std::unexpected(made.error());
-  X509* const certificate = made->certificate.get();
-  X509_NAME* const subject = ::X509_get_subject_name(certificate);
-  for (const auto& [field, value] : wanted.subject)
-    if (!add_name(subject, field, value))
-      return std::unexpected(fmt::format("{} is not a valid certificate subject value", value));
-  if (!add_name(subject, "CN", wanted.common_name + ' ' + decimal(::X509_get0_serialNumber(certificate))))
-    return std::unexpected(fmt::format("{} is not a valid certificate common name", wanted.common_name));
-  ::X509_set_issuer_name(certificate, subject);
-  for (const std::string& domain : wanted.permitted_domains)
-    if (!is_dns_name(domain)) return std::unexpected(fmt::format("\"{}\" is not a DNS name", domain));
-  const bool extended =
-      extend(certificate, certificate, NID_key_usage, "critical,digitalSignature,keyCertSign,cRLSign") &&
-      extend(certificate, certificate, NID_basic_constraints, "critical,CA:TRUE") &&
-      extend(certificate, certificate, NID_subject_key_identifier, "hash") &&
-      extend(certificate, certificate, NID_authority_key_identifier, "keyid:always") &&
-      (wanted.permitted_domains.empty() || extend(certificate, certificate, NID_name_constraints,
-                                                  "critical," + joined(wanted.permitted_domains, "permitted;DNS:")));
-  if (!extended || ::X509_sign(certificate, made->key.get(), ::EVP_sha256()) == 0)
-    return std::unexpected("error generating CA certificate: " + openssl_error());
-  return in_pem(*made);
+  auto request = request_for_new_key(wanted.days);
+  request.common_name = wanted.common_name + ' ' + core::crypto::serial_number(request.secret);
+  request.subject.assign(wanted.subject.begin(), wanted.subject.end());
+  request.permitted_domains = wanted.permitted_domains;
+  request.is_authority = true;
+  return issue(request);
 }
 
 std::expected<KeyPair, std::string> make_certificate(const NewCertificate& wanted, const KeyPair& authority) {
   const auto issuer = certificate_of(authority.certificate);
   if (!issuer) return std::unexpected(issuer.error());
-  const Key signer(::PEM_read_bio_PrivateKey(from_text(authority.key).get(), nullptr, nullptr, nullptr));
+  // OpenSSL asks for the pass phrase of an encrypted key.
+  const std::unique_ptr<EVP_PKEY, Free<::EVP_PKEY_free>> signer(
+      ::PEM_read_bio_PrivateKey(from_text(authority.key).get(), nullptr, nullptr, nullptr));
   if (!signer) return std::unexpected("no private key found in the CA key file");
   if (::X509_check_private_key(issuer->get(), signer.get()) != 1)
     return std::unexpected("the CA key does not match the CA certificate");
-  auto made = begin_certificate(wanted.days);
-  if (!made) return std::unexpected(made.error());
-  X509* const certificate = made->certificate.get();
-  if (!add_name(::X509_get_subject_name(certificate), "CN", wanted.common_name))
-    return std::unexpected(fmt::format("{} is not a valid certificate common name", wanted.common_name));
-  ::X509_set_issuer_name(certificate, ::X509_get_subject_name(issuer->get()));
-  for (const std::string& each : wanted.dns_names)
-    if (!is_dns_name(each)) return std::unexpected(fmt::format("\"{}\" is not a DNS name", each));
-  std::string names = joined(wanted.dns_names, "DNS:");
+  auto request = request_for_new_key(wanted.days);
+  request.common_name = wanted.common_name;
+  request.dns_names = wanted.dns_names;
+  request.signer_certificate = authority.certificate;
+  const Bytes plain(::BIO_new(::BIO_s_mem()));
+  ::PEM_write_bio_PrivateKey(plain.get(), signer.get(), nullptr, nullptr, 0, nullptr, nullptr);
+  char* begin = nullptr;
+  const long size = BIO_get_mem_data(plain.get(), &begin);
+  request.signer_key.assign(begin, static_cast<std::size_t>(size));
   for (const std::string& ip : wanted.ip_addresses) {
-    std::array<unsigned char, 16> ignored;
-    if (::inet_pton(AF_INET, ip.c_str(), ignored.data()) != 1 && ::inet_pton(AF_INET6, ip.c_str(), ignored.data()) != 1)
-      return std::unexpected(fmt::format("\"{}\" is not an IP address", ip));
-    names += (names.empty() ? "IP:" : ",IP:") + ip;
+    const auto address = core::Address::parse(ip.contains(':') ? '[' + ip + ']' : ip, 0);
+    if (!address) return std::unexpected(fmt::format("\"{}\" is not an IP address", ip));
+    request.ip_addresses.push_back(address->ip);
   }
-  X509* const by = issuer->get();
-  const bool extended = extend(certificate, by, NID_key_usage, "critical,digitalSignature,keyEncipherment") &&
-                        extend(certificate, by, NID_ext_key_usage, "serverAuth,clientAuth") &&
-                        extend(certificate, by, NID_basic_constraints, "critical,CA:FALSE") &&
-                        extend(certificate, by, NID_subject_key_identifier, "hash") &&
-                        extend(certificate, by, NID_authority_key_identifier, "keyid") &&
-                        extend(certificate, by, NID_subject_alt_name, names);
-  if (!extended || ::X509_sign(certificate, signer.get(), ::EVP_sha256()) == 0)
-    return std::unexpected("error generating the certificate: " + openssl_error());
-  if (std::string why = refused_by(by, certificate); !why.empty()) return std::unexpected(std::move(why));
-  return in_pem(*made);
+  auto made = issue(request);
+  // This finds names that the CA's constraints forbid.
+  const std::string why =
+      made ? core::crypto::chain_problem(made->certificate, authority.certificate, request.not_before) : "";
+  return why.empty() ? made : std::unexpected("x509: " + why);
 }
 
 std::expected<CertificateInfo, std::string> read_certificate(std::string_view pem) {
@@ -258,6 +186,13 @@ std::expected<CertificateInfo, std::string> read_certificate(std::string_view pe
   ::ASN1_TIME_to_tm(::X509_get0_notAfter(of), &expires);
   out.expires_unix = ::timegm(&expires);
   read_names(of, out);
+  return out;
+}
+
+std::string random_secret() {
+  std::string out(32, '\0');
+  core::check(::RAND_bytes(reinterpret_cast<unsigned char*>(out.data()), static_cast<int>(out.size())) == 1,
+              "the system provides random numbers");
   return out;
 }
 

@@ -45,4 +45,7 @@ struct CertificateInfo {
 };
 std::expected<CertificateInfo, std::string> read_certificate(std::string_view pem);
 
+/// Returns 32 unpredictable bytes.
+std::string random_secret();
+
 }  // namespace agent::cli

@@ -1,6 +1,6 @@
 // Certificates are DER-encoded and signed here instead of by OpenSSL, which would take the ECDSA nonce from the
 // system's random source and make the output nondeterministic.
-#include "core/template/certificate.hpp"
+#include "core/crypto/certificate.hpp"
 
 #include <openssl/bn.h>
 #include <openssl/core_names.h>
@@ -9,15 +9,15 @@
 #include <openssl/objects.h>
 #include <openssl/x509v3.h>
 
+#include <openssl/err.h>
 #include <array>
 #include <memory>
 
+#include "core/base/base64.hpp"
 #include "core/crypto/rsa_key.hpp"
 #include "core/crypto/seal.hpp"
-#include "core/template/base64.hpp"
-#include "core/template/go_time.hpp"
 
-namespace core::templates {
+namespace core::crypto {
 namespace x509 {
 namespace {
 
@@ -28,6 +28,10 @@ struct Free {
   void operator()(EC_POINT* point) const { EC_POINT_free(point); }
   void operator()(EVP_PKEY* key) const { EVP_PKEY_free(key); }
   void operator()(EVP_MD_CTX* digest) const { EVP_MD_CTX_free(digest); }
+  void operator()(ASN1_TIME* time) const { ASN1_TIME_free(time); }
+  void operator()(X509_NAME_ENTRY* entry) const { X509_NAME_ENTRY_free(entry); }
+  void operator()(X509_STORE_CTX* context) const { X509_STORE_CTX_free(context); }
+  void operator()(STACK_OF(X509) * list) const { sk_X509_pop_free(list, X509_free); }
   void operator()(X509* certificate) const { X509_free(certificate); }
 };
 template <class T>
@@ -45,8 +49,6 @@ enum Tag : std::uint8_t {
   null_tag = 0x05,
   oid_tag = 0x06,
   utf8_tag = 0x0c,
-  short_time_tag = 0x17,
-  long_time_tag = 0x18,
   sequence_tag = 0x30,
   set_tag = 0x31,
   implicit_tag = 0x80,  // add the field's number to get its tag
@@ -72,10 +74,6 @@ std::string oid(int nid) {
   const ASN1_OBJECT* const object = OBJ_nid2obj(nid);
   return der(oid_tag, {reinterpret_cast<const char*>(OBJ_get0_data(object)), OBJ_length(object)});
 }
-std::string moment(WallTime time) {
-  const std::string digits = format_time(time, "20060102150405") + 'Z';
-  return digits >= "1950" && digits < "2050" ? der(short_time_tag, digits.substr(2)) : der(long_time_tag, digits);
-}
 std::string extension(int nid, bool is_critical, const std::string& content) {
   return sequence(oid(nid) + (is_critical ? der(boolean_tag, "\xff") : "") + der(bytes_tag, content));
 }
@@ -91,11 +89,37 @@ std::string encoded(int (*encode)(const T*, unsigned char**), const T* object) {
 
 const unsigned char* data_of(std::string_view bytes) { return reinterpret_cast<const unsigned char*>(bytes.data()); }
 
+std::int64_t seconds_of(WallTime time) {
+  return std::chrono::floor<std::chrono::seconds>(Duration{time.unix_ns}).count();
+}
+
+// Returns "" for a time after the year 9999.
+std::string moment(WallTime time, std::chrono::seconds later = {}) {
+  const Owned<ASN1_TIME> value(ASN1_TIME_set(nullptr, seconds_of(time) + later.count()));
+  return value ? encoded<ASN1_TIME>(i2d_ASN1_TIME, value.get()) : "";
+}
+
+std::expected<std::string, std::string> subject_name(const CertificateRequest& request) {
+  std::string out;
+  for (const auto& [field, value] : request.subject) {
+    if (value.empty()) continue;
+    const Owned<X509_NAME_ENTRY> entry(X509_NAME_ENTRY_create_by_txt(nullptr, field.c_str(), MBSTRING_UTF8,
+                                                                     data_of(value), static_cast<int>(value.size())));
+    if (!entry) return std::unexpected(value + " is not a valid certificate subject value");
+    out += der(set_tag, encoded<X509_NAME_ENTRY>(i2d_X509_NAME_ENTRY, entry.get()));
+  }
+  if (!request.common_name.empty())
+    out += der(set_tag, sequence(oid(NID_commonName) + der(utf8_tag, request.common_name)));
+  return sequence(out);
+}
+
+std::string serial_bytes(std::string_view secret) { return derive(secret, "", "serial", 16); }
+
 // ---- PEM
 
 std::string to_pem(const std::string& label, const std::string& bytes) {
   constexpr std::size_t line = 64;
-  const std::string letters = encode_base64(bytes, Alphabet::standard);
+  const std::string letters = base::to_base64(bytes);
   std::string out = "-----BEGIN " + label + "-----\n";
   for (std::size_t at = 0; at < letters.size(); at += line) out += letters.substr(at, line) + '\n';
   return out + "-----END " + label + "-----\n";
@@ -106,7 +130,9 @@ std::string from_pem(std::string_view pem) {
   const std::size_t begin = pem.find('\n', pem.find("-----BEGIN "));
   const std::size_t end = pem.find("-----END ", begin);
   if (end == std::string_view::npos) return "";
-  return decode_base64(pem.substr(begin, end - begin), Alphabet::standard).value_or("");
+  std::string letters(pem.substr(begin, end - begin));
+  std::erase_if(letters, [](char c) { return c == '\r' || c == '\n'; });
+  return base::from_base64(letters).value_or("");
 }
 
 Owned<EVP_PKEY> read_key(std::string_view pem) {
@@ -120,6 +146,18 @@ Owned<X509> read_certificate(std::string_view pem) {
   const std::string bytes = from_pem(pem);
   const unsigned char* from = data_of(bytes);
   return Owned<X509>(d2i_X509(nullptr, &from, static_cast<long>(bytes.size())));
+}
+
+Owned<STACK_OF(X509)> read_certificates(std::string_view pem) {
+  constexpr int max_certificates = 32;
+  Owned<STACK_OF(X509)> out(sk_X509_new_null());
+  while (sk_X509_num(out.get()) < max_certificates) {
+    Owned<X509> next = read_certificate(pem);
+    if (!next) break;
+    sk_X509_push(out.get(), next.release());
+    pem.remove_prefix(pem.find("-----END ") + 1);
+  }
+  return out;
 }
 
 // ---- elliptic curves
@@ -138,7 +176,7 @@ class Curve {
 
   // Derives a number below the curve's order from the secret. Eight extra bytes make the modulo bias negligible.
   Owned<BIGNUM> scalar(std::string_view secret, std::string_view salt) const {
-    Owned<BIGNUM> out = number(crypto::derive(secret, salt, "scalar", static_cast<std::size_t>(size()) + 8));
+    Owned<BIGNUM> out = number(derive(secret, salt, "scalar", static_cast<std::size_t>(size()) + 8));
     BN_mod(out.get(), out.get(), order(), scratch_.get());
     return out;
   }
@@ -157,7 +195,7 @@ class Curve {
   // ECDSA with SHA-256 (SEC 1, 4.1.3). The nonce is derived from the key and the message, so it is never reused for a
   // different message.
   std::string sign(const BIGNUM* key, std::string_view message) const {
-    const std::string digest = crypto::sha256(message);
+    const std::string digest = sha256(message);
     const Owned<BIGNUM> nonce = scalar(bytes_of(key, size()), digest);
     BN_set_flags(nonce.get(), BN_FLG_CONSTTIME);
     const std::string coordinates = point(nonce.get());
@@ -219,15 +257,20 @@ std::string extensions_of(const CertificateRequest& request, const std::string& 
   // The key usage value has two bytes. The first is the number of unused bits. The second sets digitalSignature,
   // keyEncipherment and, for a CA, keyCertSign.
   std::string out = extension(NID_key_usage, true, der(bits_tag, request.is_authority ? "\x02\xa4" : "\x05\xa0"));
-  out += extension(NID_ext_key_usage, false, sequence(oid(NID_server_auth) + oid(NID_client_auth)));
+  if (request.is_authority && request.is_for_agents)  // cRLSign instead of keyEncipherment
+    out = extension(NID_key_usage, true, der(bits_tag, "\x01\x86"));
+  else
+    out += extension(NID_ext_key_usage, false, sequence(oid(NID_server_auth) + oid(NID_client_auth)));
   out += extension(NID_basic_constraints, true, sequence(request.is_authority ? der(boolean_tag, "\xff") : ""));
-  if (request.is_authority)
-    out +=
-        extension(NID_subject_key_identifier, false, der(bytes_tag, crypto::sha256(public_key).substr(0, key_id_size)));
+  if (request.is_authority || request.is_for_agents)
+    out += extension(NID_subject_key_identifier, false, der(bytes_tag, sha256(public_key).substr(0, key_id_size)));
   if (const ASN1_OCTET_STRING* const id = signer == nullptr ? nullptr : X509_get0_subject_key_id(signer))
     out += extension(NID_authority_key_identifier, false,
                      sequence(der(implicit_tag, {reinterpret_cast<const char*>(ASN1_STRING_get0_data(id)),
                                                  static_cast<std::size_t>(ASN1_STRING_length(id))})));
+  std::string domains;
+  for (const std::string& domain : request.permitted_domains) domains += sequence(der(implicit_tag + dns_name, domain));
+  if (!domains.empty()) out += extension(NID_name_constraints, true, sequence(der(explicit_tag, domains)));
   std::string names;
   for (const std::string& name : request.dns_names) names += der(implicit_tag + dns_name, name);
   for (const std::string& address : request.ip_addresses) names += der(implicit_tag + ip_address, address);
@@ -244,7 +287,7 @@ std::string generate_key(KeyKind kind, std::string_view secret) {
     return to_pem("PRIVATE KEY",
                   sequence(natural("") + sequence(oid(NID_ED25519)) + der(bytes_tag, der(bytes_tag, secret))));
   if (kind != KeyKind::ecdsa)
-    return to_pem("RSA PRIVATE KEY", crypto::rsa_key(secret, kind == KeyKind::rsa_4096 ? 4096 : 2048));
+    return to_pem("RSA PRIVATE KEY", rsa_key(secret, kind == KeyKind::rsa_4096 ? 4096 : 2048));
   const Curve curve(NID_X9_62_prime256v1);
   const Owned<BIGNUM> key = curve.scalar(secret, "key");
   return to_pem("EC PRIVATE KEY", sequence(natural("\x01") + der(bytes_tag, bytes_of(key.get(), curve.size())) +
@@ -258,26 +301,76 @@ bool is_certificate(std::string_view pem) { return x509::read_certificate(pem) !
 std::expected<std::string, std::string> issue_certificate(const CertificateRequest& request) {
   using namespace x509;
   const bool signs_itself = request.signer_certificate.empty() && request.signer_key.empty();
-  const Owned<EVP_PKEY> key = read_key(request.key);
+  const Owned<EVP_PKEY> key = request.public_key.empty() ? read_key(request.key) : nullptr;
   const Owned<EVP_PKEY> signer_key = read_key(signs_itself ? request.key : request.signer_key);
   const Owned<X509> signer = signs_itself ? nullptr : read_certificate(request.signer_certificate);
-  if (!key || !signer_key) return std::unexpected("parsing private key: not a PEM-encoded private key");
+  if ((!key && request.public_key.empty()) || !signer_key)
+    return std::unexpected("parsing private key: not a PEM-encoded private key");
   if (!signs_itself && !signer) return std::unexpected("unable to decode certificate");
   if (signer && X509_check_private_key(signer.get(), signer_key.get()) != 1)
     return std::unexpected("error creating certificate: the key of the CA does not match its certificate");
-  const std::string common_name = der(set_tag, sequence(oid(NID_commonName) + der(utf8_tag, request.common_name)));
-  const std::string subject = sequence(request.common_name.empty() ? "" : common_name);
+  const auto name = subject_name(request);
+  if (!name) return std::unexpected(name.error());
+  const std::string& subject = *name;
+  const std::string end = moment(request.not_after, request.extra_days);
+  if (end.empty()) return std::unexpected("the certificate's validity period is too long");
   const std::string issuer = signer ? encoded<X509_NAME>(i2d_X509_NAME, X509_get_subject_name(signer.get())) : subject;
-  const std::string public_key = encoded<EVP_PKEY>(i2d_PUBKEY, key.get());
+  const std::string public_key = key ? encoded<EVP_PKEY>(i2d_PUBKEY, key.get()) : request.public_key;
   const std::string algorithm = algorithm_of(signer_key.get());
-  const std::string body =
-      sequence(der(explicit_tag, natural("\x02")) + natural(crypto::derive(request.secret, "", "serial", 16)) +
-               algorithm + issuer + sequence(moment(request.not_before) + moment(request.not_after)) + subject +
-               public_key + extensions_of(request, public_key, signer.get()));
+  const std::string body = sequence(der(explicit_tag, natural("\x02")) + natural(serial_bytes(request.secret)) +
+                                    algorithm + issuer + sequence(moment(request.not_before) + end) + subject +
+                                    public_key + extensions_of(request, public_key, signer.get()));
   const std::string signature = algorithm.empty() ? "" : signature_of(signer_key.get(), body);
   if (signature.empty())
     return std::unexpected("error creating certificate: only RSA, ECDSA and Ed25519 keys can sign");
   return to_pem("CERTIFICATE", sequence(body + algorithm + bits(signature)));
 }
 
-}  // namespace core::templates
+std::string serial_number(std::string_view secret) {
+  const std::string bytes = x509::serial_bytes(secret);
+  const x509::Owned<BIGNUM> number(BN_bin2bn(x509::data_of(bytes), static_cast<int>(bytes.size()), nullptr));
+  char* const text = BN_bn2dec(number.get());
+  std::string out(text);
+  OPENSSL_free(text);
+  return out;
+}
+
+std::optional<Subject> subject_of(std::string_view pem) {
+  const auto certificate = x509::read_certificate(pem);
+  ERR_clear_error();
+  if (!certificate) return std::nullopt;
+  const auto field = [&](int nid) {
+    std::array<char, 256> text{};
+    X509_NAME_get_text_by_NID(X509_get_subject_name(certificate.get()), nid, text.data(), text.size());
+    return std::string(text.data());
+  };
+  return Subject{x509::encoded<X509_PUBKEY>(i2d_X509_PUBKEY, X509_get_X509_PUBKEY(certificate.get())),
+                 field(NID_commonName), field(NID_organizationalUnitName)};
+}
+
+bool is_self_signed(std::string_view pem) {
+  const auto certificate = x509::read_certificate(pem);
+  EVP_PKEY* const key = certificate ? X509_get0_pubkey(certificate.get()) : nullptr;
+  const bool is_signed = key != nullptr && X509_verify(certificate.get(), key) == 1;
+  ERR_clear_error();
+  return is_signed;
+}
+
+std::string chain_problem(std::string_view chain, std::string_view authorities, WallTime at) {
+  const auto shown = x509::read_certificates(chain);
+  const auto trusted = x509::read_certificates(authorities);
+  const x509::Owned<X509_STORE_CTX> context(X509_STORE_CTX_new());
+  if (sk_X509_num(shown.get()) < 1 ||
+      X509_STORE_CTX_init(context.get(), nullptr, sk_X509_value(shown.get(), 0), shown.get()) != 1)
+    return "there is no certificate";
+  X509_STORE_CTX_set0_trusted_stack(context.get(), trusted.get());
+  if (at.is_set())
+    X509_STORE_CTX_set_time(context.get(), 0, x509::seconds_of(at));
+  else
+    X509_STORE_CTX_set_flags(context.get(), X509_V_FLAG_NO_CHECK_TIME);
+  const bool is_valid = X509_verify_cert(context.get()) == 1;
+  ERR_clear_error();
+  return is_valid ? "" : X509_verify_cert_error_string(X509_STORE_CTX_get_error(context.get()));
+}
+
+}  // namespace core::crypto
