@@ -107,7 +107,7 @@ add_compile_options(-pthread)
 add_compile_definitions(BOOST_CONTAINER_DYN_LINK BOOST_CONTAINER_NO_LIB BOOST_JSON_DYN_LINK BOOST_JSON_NO_LIB FMT_SHARED)
 
 set(folders core/base core/crypto core/artifact core/describe core/world core/parts core/consul core/vault core/telemetry core/cron core/model core/hcl core/acl core/template core/cloud core/jobspec core/wire core/storage core/raft core/gossip
-  core/state core/keyring core/scheduler core/server core/migration core/plugins core/drivers core/client core/adoption core/api core/agent io-real io-sim agent simulator)
+  core/state core/keyring core/trust core/scheduler core/server core/migration core/plugins core/drivers core/client core/adoption core/api core/agent io-real io-sim agent simulator)
 foreach(folder IN LISTS folders)
   add_subdirectory(${folder})
 endforeach()

@@ -38,6 +38,14 @@ class World::Carrier {
   void operator()(world::ConnectTcp& call) const { connect_tcp(link(), call); }
 
   void operator()(world::DiskBatch& batch) const { world_.write_disk(id_, std::move(batch)); }
+  void operator()(world::AppendAudit& append) const {
+    const std::string path = "audit/audit.log";
+    world_.write_disk(
+        id_, {append.token,
+              {world::MakeDirectory{"audit"}, world::WriteAt{path, node_.disk.sizes()[path], std::move(append.lines)},
+               world::Sync{path}, world::SyncDirectory{"audit"}, world::SyncDirectory{""}}});
+  }
+  void operator()(world::UseCertificate& use) const { node_.chain = std::move(use.chain); }
   void operator()(world::ReadDirectory& read) const { world_.read_directory(id_, read); }
 
   void operator()(world::ApiAnswered& answered) const { node_.callers.on(answered); }

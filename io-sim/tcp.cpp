@@ -185,7 +185,7 @@ void Tcp::arrive(std::uint64_t id, bool from_acceptor, Chunk chunk) {
   End& to = connection.ends[!from_acceptor];
   const NodeId node = to.node;
   const world::StreamId stream{to.stream};
-  const std::vector<std::string>& names = world_.nodes_[connection.ends[from_acceptor].node]->names;
+  const auto& sender = *world_.nodes_[connection.ends[from_acceptor].node];
   if (chunk.what == Chunk::What::connect) {
     to.has_socket = world_.is_up(node);
     if (!to.has_socket) return push(id, true, {Chunk::What::close, "connect: connection refused"});
@@ -211,7 +211,7 @@ void Tcp::arrive(std::uint64_t id, bool from_acceptor, Chunk chunk) {
       push(id, true, {Chunk::What::secured});
       [[fallthrough]];
     case Chunk::What::secured:
-      return world_.receive(node, world::StreamSecured{stream, names, ""});
+      return world_.receive(node, world::StreamSecured{stream, sender.names, "", sender.chain});
     default:
       return world_.receive(node, world::StreamReceived{stream, std::move(chunk.bytes)});
   }

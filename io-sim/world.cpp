@@ -242,12 +242,16 @@ void World::reload(NodeId node, world::Reloaded what) {
 }
 
 void World::intrude(NodeId id, std::vector<std::string> names, std::string bytes) {
+  intrude_with(id, {{}, std::move(names), ""}, std::move(bytes));
+}
+
+void World::intrude_with(NodeId id, world::StreamSecured shown, std::string bytes) {
   Node& node = *nodes_[id];
   if (!node.machine) return;
-  const world::StreamId stream{node.next_accepted};
+  const world::StreamId stream = shown.stream = {node.next_accepted};
   node.next_accepted += 2;
   deliver(id, world::StreamAccepted{stream, world::Listener::rpc, {std::string("\xcb\0\x71\7", 4), 40000}}, now_);
-  if (!names.empty()) deliver(id, world::StreamSecured{stream, std::move(names), ""}, now_);
+  if (!shown.names.empty()) deliver(id, std::move(shown), now_);
   deliver(id, world::StreamReceived{stream, std::move(bytes)}, now_);
 }
 

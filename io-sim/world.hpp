@@ -108,6 +108,10 @@ class World {
   void intrude(NodeId node, std::vector<std::string> names, std::string bytes);
   /// The names in the node's certificate, and whether it speaks TLS from now on.
   void certify(NodeId node, std::vector<std::string> names, bool speaks_tls);
+  /// What the node last got by UseCertificate.
+  const std::string& certificate(NodeId node) const { return nodes_[node]->chain; }
+  /// Like intrude(), with real certificates in PEM.
+  void intrude_with(NodeId node, core::world::StreamSecured shown, std::string bytes);
   /// Another machine in its place: the same name and address, an empty disk, no tasks. It is left switched off.
   void reformat(NodeId node);
   /// The agent is killed, and its data folder removed. Its tasks go on until their supervisors miss what was kept of
@@ -312,6 +316,7 @@ class World {
     std::uint64_t next_accepted = 1;  // odd ids
     ApiCallers callers;
     std::vector<std::string> names;  // in its certificate
+    std::string chain;               // in a managed cluster: real certificates
     bool speaks_tls = false;
     Chance chance;
     Node(World& world, NodeId id, std::string n, Machinery machinery)

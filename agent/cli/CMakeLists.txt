@@ -41,6 +41,7 @@ target_sources(agent_cli
     setup/completion.hpp setup/completion_install.hpp
     variables/var_format.hpp variables/var_spec.hpp)
 target_link_libraries(agent_cli PUBLIC agent_cli_certificates agent_config io_real_http Boost::json PRIVATE Boost::url core_api core_cron core_describe core_jobspec core_migration core_server core_template core_wire_protobuf fmt::fmt OpenSSL::Crypto PkgConfig::re2 crypt)
+add_subdirectory(cluster)
 add_subdirectory(migrate)
 add_subdirectory(volumes)
 
@@ -49,4 +50,4 @@ add_library(agent_cli_certificates STATIC)
 target_sources(agent_cli_certificates
   PRIVATE setup/certificates.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES setup/certificates.hpp)
-target_link_libraries(agent_cli_certificates PRIVATE fmt::fmt OpenSSL::Crypto)
+target_link_libraries(agent_cli_certificates PRIVATE core_crypto fmt::fmt OpenSSL::Crypto)

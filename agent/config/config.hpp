@@ -13,6 +13,7 @@
 #include <boost/describe/class.hpp>
 #include <boost/json/value.hpp>
 
+#include "agent/config/blocks/audit.hpp"
 #include "agent/config/blocks/client.hpp"
 #include "agent/config/blocks/consul.hpp"
 #include "agent/config/blocks/keyring.hpp"
@@ -145,12 +146,15 @@ struct AgentConfig {
   ConsulConfig consul;
   std::vector<VaultConfig> vault;  // by their names
   UiConfig ui;
-  boost::json::value audit;
+  boost::json::value audit;  // always null: the block is `audit_`
   boost::json::value sentinel;
 
   /// Not a key: the agent of `-dev`.
   bool dev_mode = false;
   std::map<std::string, KeyringBlock> keyring;  // by provider ID: the label, and ".NAME" if the block has a name
+  AuditConfig audit_{};
+  bool managed = false;
+  std::string credentials{};  // not a key, and not described: see managed.hpp
 };
 BOOST_DESCRIBE_STRUCT(AgentConfig, (),
                       (region, datacenter, name, data_dir, plugin_dir, bind_addr, log_level, log_json,
@@ -158,7 +162,7 @@ BOOST_DESCRIBE_STRUCT(AgentConfig, (),
                        enable_syslog, syslog_facility, enable_debug, leave_on_interrupt, leave_on_terminate,
                        disable_update_check, disable_anonymous_signature, http_api_response_headers, ports, addresses,
                        advertise, server, client, plugin, acl, autopilot, tls, telemetry, limits, consul, vault, ui,
-                       audit, sentinel, dev_mode, keyring))
+                       sentinel, dev_mode, keyring, audit_, managed))
 
 }  // namespace agent::config
 

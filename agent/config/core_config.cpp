@@ -9,6 +9,7 @@
 #include <boost/json/object.hpp>
 #include <boost/url/grammar/ci_string.hpp>
 
+#include "agent/config/audit.hpp"
 #include "agent/config/byte_size.hpp"
 #include "agent/config/dns.hpp"
 #include "agent/config/nomads_names.hpp"
@@ -22,6 +23,7 @@
 #include "core/cloud/metadata.hpp"
 #include "core/describe/compare.hpp"
 #include "core/describe/json.hpp"
+#include "core/trust/credentials.hpp"
 
 namespace agent::config {
 namespace {
@@ -311,7 +313,7 @@ core::agent::Config core_config(const AgentConfig& config, const Addresses& addr
   out.leave_on_terminate = config.leave_on_terminate;
   out.log_level = log_level(config.log_level).value_or(core::world::LogLevel::info);
   out.rpc_tls = rpc_tls(config.tls);
-  out.certificate_ends = certificate_end(config.tls);
+  out.certificate_ends = config.managed ? core::WallTime{} : certificate_end(config.tls);
   for (const auto& [name, value] : config.http_api_response_headers)
     if (boost::urls::grammar::ci_is_equal(name, "Access-Control-Allow-Origin")) out.allowed_origin = value;
   out.rpc_handshake_timeout = config.limits.rpc_handshake_timeout.value_or(5s);
@@ -342,6 +344,14 @@ core::agent::Config core_config(const AgentConfig& config, const Addresses& addr
     out.retry_interval = join->retry_interval;
     out.retry_max = static_cast<std::uint32_t>(join->retry_max);
   }
+  out.audit = audit_settings(config.audit_, addresses.advertise_http);
+  if (const BackupConfig& backup = config.server.backup; backup.enabled.value_or(config.managed))
+    out.backups = {backup.interval, static_cast<std::uint32_t>(backup.retain)};
+  out.credentials = config.credentials;
+  if (const auto own = core::trust::parse_credentials(config.credentials))
+    for (const core::trust::TrustedServer& server : own->servers)
+      if (server.key_id != own->key_id)
+        own->server ? out.retry_join.push_back(server.serf_address) : out.client_servers.push_back(server.rpc_address);
   return out;
 }
 
@@ -353,7 +363,7 @@ core::world::Reloaded reloaded(const AgentConfig& config, core::world::LogLevel 
           .raft_trailing_logs = server.trailing_logs,
           .rpc_tls = rpc_tls(config.tls),
           .api_tls = own_client(config.tls),
-          .certificate_ends = certificate_end(config.tls),
+          .certificate_ends = config.managed ? core::WallTime{} : certificate_end(config.tls),
           .settings = core::world::ReloadedSettings{server.schedulers.count, server.schedulers.enabled,
                                                     config.client.meta, ""}};
 }

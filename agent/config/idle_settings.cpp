@@ -9,7 +9,7 @@ namespace {
 
 constexpr IdleSettings idle_rows[] = {
     {"it is a Nomad Enterprise setting",
-     "audit sentinel reporting server.license_path server.non_production server.non_voting_server=false "
+     "sentinel reporting server.license_path server.non_production server.non_voting_server=false "
      "server.redundancy_zone server.upgrade_version autopilot.enable_redundancy_zones=false "
      "autopilot.disable_upgrade_migration autopilot.enable_custom_upgrades=false"},
     {"it applies only to Windows", "eventlog client.client_min_port client.client_max_port"},

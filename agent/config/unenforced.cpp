@@ -16,10 +16,6 @@ bool is_set_to(const core::hcl::Block& block, std::string_view name, std::string
 
 void refuse_unenforced(const core::hcl::Body& file, core::hcl::Diagnostics& out) {
   core::hcl::Diagnostics malformed;  // discarded, because other code warns about malformed blocks
-  for (const core::hcl::Block& block : core::hcl::find_blocks(file, "audit", 0, malformed))
-    if (is_set_to(block, "enabled", "true"))
-      core::hcl::report_error(out, block.header, "Unsupported security setting",
-                              "This agent does not support audit logging. Remove the audit block to start without it.");
   for (const core::hcl::Block& block : core::hcl::find_blocks(file, "keyring", 1, malformed))
     if (block.label() != "aead" && block.label() != "transit" && !is_set_to(block, "active", "false"))
       core::hcl::report_error(out, block.header, "Unsupported security setting",

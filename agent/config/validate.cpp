@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "agent/config/audit.hpp"
 #include "agent/config/byte_size.hpp"
 #include "agent/config/dns.hpp"
 #include "agent/config/host_values.hpp"
@@ -185,6 +186,8 @@ void check_server(const AgentConfig& config, Problems& out) {
       {"client_introduction.enforcement must be one of none, warn, strict",
        server.client_introduction.enforcement != "none" && server.client_introduction.enforcement != "warn" &&
            server.client_introduction.enforcement != "strict"},
+      {"backup.interval must be at least 1s", server.backup.interval < 1s},
+      {"backup.retain must be positive", server.backup.retain <= 0},
       {"plan_rejection_tracker.node_threshold must be positive", server.plan_rejection_tracker.node_threshold <= 0},
       {"heartbeat_grace cannot be negative", server.heartbeat_grace < Duration{}},
       {"min_heartbeat_ttl must be positive", server.min_heartbeat_ttl <= Duration{}},
@@ -317,6 +320,7 @@ Problems validate(const AgentConfig& config) {
   check_discovery("server.server_join.start_join", server_join(config.server).start_join, false, out.warnings);
   check_discovery("client.server_join.retry_join", config.client.server_join.retry_join, true, out.warnings);
   check_discovery("client.servers", config.client.servers, false, out.warnings);
+  for (std::string& text : check_audit(config)) out.errors.push_back(std::move(text));
   for (std::string& text : check_tls(config.tls)) out.errors.push_back(std::move(text));
   return out;
 }

@@ -25,6 +25,7 @@
 
 #include "agent/config/addresses.hpp"
 #include "agent/config/agent_flags.hpp"
+#include "agent/config/audit.hpp"
 #include "agent/config/byte_size.hpp"
 #include "agent/config/consul.hpp"
 #include "agent/config/core_config.hpp"
@@ -173,6 +174,10 @@ io_real::loop::LoopConfig loop_config(const AgentConfig& config, const config::A
     file.keep_files = static_cast<std::size_t>(config.log_rotate_max_files);
     out.log.file = file;
   }
+  if (const config::AuditSink sink = config.audit_.only_sink(); config.audit_.enabled == true)
+    out.audit = {sink.path.empty() ? config.data_dir + "/audit/audit.log" : sink.path, sink.rotate_duration,
+                 static_cast<std::uint64_t>(sink.rotate_bytes), static_cast<std::size_t>(sink.rotate_max_files),
+                 *config::audit_mode(sink)};
   out.http_limits.large_body = {std::string(core::api::archive_route), core::api::max_archive_body_bytes};
   if (config.limits.http_max_conns_per_client)
     out.http_limits.connections_per_ip = static_cast<std::size_t>(*config.limits.http_max_conns_per_client);

@@ -17,6 +17,7 @@
 #include "agent/config/consul.hpp"
 #include "agent/config/core_config.hpp"
 #include "agent/config/host_values.hpp"
+#include "agent/config/managed.hpp"
 #include "agent/config/plugins.hpp"
 #include "agent/config/tls.hpp"
 #include "io-real/host/fingerprint/fingerprint.hpp"
@@ -67,6 +68,10 @@ HostConfig read_and_check(const config::AgentFlags& flags) {
     return out;
   }
   out.setup = std::move(*setup);
+  if (std::string why = out.setup.config.managed ? config::add_managed_settings(out.setup.config) : ""; !why.empty()) {
+    out.problems.errors = {"Error loading configuration: " + why};
+    return out;
+  }
   out.as_written = out.setup.config;
   out.problems = config::with_places(config::validate(out.as_written), out.setup.places);
   out.problems.warnings.insert(out.problems.warnings.begin(), out.setup.warnings.begin(), out.setup.warnings.end());

@@ -13,6 +13,7 @@ target_sources(core_agent
       requests/steps.cpp requests/view.cpp requests/watchers.cpp requests/writes.cpp
     rpc/certificate.cpp rpc/inbox.cpp rpc/known_servers.cpp rpc/node_paths.cpp rpc/peer_names.cpp rpc/regions.cpp
       rpc/bulk.cpp rpc/rpc.cpp rpc/transport.cpp rpc/transport_tls.cpp
+    requests/audit_log.cpp rpc/admissions.cpp upkeep/backups.cpp upkeep/renewal.cpp
     streams/event_follows.cpp streams/exec_sessions.cpp streams/inspections.cpp streams/log_follows.cpp
       streams/monitors.cpp
     telemetry/client_metrics.cpp telemetry/incidents.cpp telemetry/publishing.cpp telemetry/request_rates.cpp
@@ -28,9 +29,10 @@ target_sources(core_agent
       requests/quick_reads.hpp requests/view.hpp requests/watchers.hpp requests/writes.hpp
     rpc/certificate.hpp rpc/inbox.hpp rpc/known_servers.hpp rpc/node_paths.hpp rpc/peer_names.hpp rpc/refused_by.hpp
       rpc/regions.hpp rpc/bulk.hpp rpc/rpc.hpp rpc/silence.hpp rpc/transport.hpp
+    requests/audit_log.hpp rpc/admissions.hpp upkeep/backups.hpp upkeep/renewal.hpp
     streams/event_follows.hpp streams/exec_sessions.hpp streams/inspections.hpp streams/log_follows.hpp
       streams/monitors.hpp
     telemetry/client_metrics.hpp telemetry/incidents.hpp telemetry/log_rate_limit.hpp telemetry/publishing.hpp
       telemetry/request_rates.hpp telemetry/usage.hpp)
 target_link_libraries(core_agent
-  PUBLIC core_agent_clouds core_api core_client core_consul core_parts core_server core_wire_rpc core_world PRIVATE core_crypto core_describe core_wire_protobuf PkgConfig::zstd fmt::fmt)
+  PUBLIC core_agent_clouds core_api core_client core_consul core_parts core_server core_trust core_wire_rpc core_world PRIVATE core_crypto core_describe core_wire_protobuf PkgConfig::zstd fmt::fmt)

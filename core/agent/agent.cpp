@@ -9,6 +9,7 @@
 #include "core/agent/halves/client_calls.hpp"
 #include "core/agent/halves/server_outputs.hpp"
 #include "core/agent/lifecycle.hpp"
+#include "core/agent/requests/audit_log.hpp"
 #include "core/agent/requests/blocking.hpp"
 #include "core/agent/requests/http_requests.hpp"
 #include "core/agent/requests/router.hpp"
@@ -24,6 +25,8 @@
 #include "core/agent/streams/inspections.hpp"
 #include "core/agent/streams/log_follows.hpp"
 #include "core/agent/telemetry/incidents.hpp"
+#include "core/agent/upkeep/backups.hpp"
+#include "core/agent/upkeep/renewal.hpp"
 #include "core/agent/world_calls.hpp"
 #include "core/parts/parts.hpp"
 
@@ -43,7 +46,8 @@ namespace core::agent {
 struct PartList : parts::Parts<
     parts::Wired<ServerHalf,      Config, Rng, Calls>,
     parts::Wired<ClientHalf,      Config, Rng, Calls>,
-    parts::Wired<Rpc,             Config, Calls>,
+    parts::Wired<Admissions,      Config, ServerHalf>,
+    parts::Wired<Rpc,             Config, Calls, Admissions>,
     parts::Wired<KnownServers,    Config, ServerHalf, ClientHalf>,
     parts::Wired<NodePaths,       ServerHalf>,
     parts::Wired<RequestLog>,
@@ -59,6 +63,7 @@ struct PartList : parts::Parts<
 
     parts::Wired<EventFollows,    Config, Calls, ServerHalf, Replies, Identities>,
     parts::Wired<Monitors,        Config, Replies>,
+    parts::Wired<AuditLog,        Config, Rng, Calls>,
     parts::Wired<HttpRequests,    RequestLog, Monitors>,
     parts::Wired<ClientRequests,  ClientHalf, Replies>,
     parts::Wired<Router,          Config, Rng, Calls, ServerHalf, ClientHalf, Replies, Held, ClientRequests>,
@@ -80,6 +85,8 @@ struct PartList : parts::Parts<
     parts::Wired<Settings,        Config, ServerHalf, ClientHalf, Replies>,
     parts::Wired<Views,           Config, Calls, ServerHalf, ClientHalf, Settings, Identities, Publishing>,
 
+    parts::Wired<Renewal,         Calls, Admissions>,
+    parts::Wired<Backups,         Config, Calls, ServerHalf>,
     parts::Wired<Names,           Config, Calls>,
     parts::Wired<Joiner,          Config, Calls, ServerHalf, ClientHalf, Replies, Names>,
     parts::Wired<ConsulPresence,  Config, Rng, Calls>,
@@ -126,6 +133,7 @@ class Agent::Assembly final : public Dispatcher {
       if (stood_still > Duration{}) get<Lifecycle>().stood_still(turn, stood_still);
       base::visit([&](const auto& what) { dispatch(turn, what); }, event);
       finish(turn);
+      if (get<Lifecycle>().is_up()) get<AuditLog>().record_responses(turn, from);
     }
     calls_.flush(turn);
     get<Monitors>().filter_lines(turn, from);
@@ -138,7 +146,7 @@ class Agent::Assembly final : public Dispatcher {
     base::visit([&](const auto& what) { parts_.tell(turn, what); }, notice);
   }
   void route(Turn& turn, ApiRequest request, bool timed_out) override {
-    get<Router>().route(turn, std::move(request), timed_out);
+    if (!get<AuditLog>().holds(turn, request)) get<Router>().route(turn, std::move(request), timed_out);
   }
   void carry_out(Turn& turn, ApiRequest& request, api::Outcome outcome) override {
     base::visit([&]<class T>(T& what) { parts_.tell(turn, Routed<T>{request, what}); }, outcome);

@@ -37,6 +37,27 @@ struct ConsulSettings {
 };
 BOOST_DESCRIBE_STRUCT(ConsulSettings, (), (agent, services, auto_join, server_service))
 
+struct BackupSettings {
+  Duration interval = 12h;
+  std::uint32_t retain = 14;
+};
+BOOST_DESCRIBE_STRUCT(BackupSettings, (), (interval, retain))
+
+/// Records that match a glob of each list are left out.
+struct AuditFilter {
+  std::vector<std::string> endpoints;
+  std::vector<std::string> stages;
+  std::vector<std::string> operations;
+};
+BOOST_DESCRIBE_STRUCT(AuditFilter, (), (endpoints, stages, operations))
+
+struct AuditSettings {
+  bool enforced = true;
+  std::string http_address;
+  std::vector<AuditFilter> filters;
+};
+BOOST_DESCRIBE_STRUCT(AuditSettings, (), (enforced, http_address, filters))
+
 struct Config {
   std::string node_name;
   std::string region = "global";
@@ -77,13 +98,19 @@ struct Config {
   jobspec::ConsulIdentities consul_identities;  // that a server adds to jobs
   /// What /v1/agent/self shows as the configuration.
   boost::json::value shown;
+  /// In a managed cluster, the stored trust::Credentials. Otherwise empty.
+  std::string credentials{};
+  std::optional<BackupSettings> backups{};  // of a server
+  std::optional<AuditSettings> audit{};
+  /// Until when the CA of this agent's certificate is valid; not set: there is none.
+  WallTime ca_ends{};
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (node_name, region, datacenter, version, dev, server, client, leave_on_interrupt,
                        leave_on_terminate, log_level, start_join, retry_join, retry_interval, retry_max,
                        rpc_handshake_timeout, rpc_tls, certificate_ends, allowed_origin, client_servers,
                        publish_node_metrics, publish_allocation_metrics, telemetry, enable_debug, consul, vaults, acl,
-                       shown, discovery_environment, consul_identities))
+                       shown, discovery_environment, consul_identities, credentials, backups, audit, ca_ends))
 
 class Agent final : public world::Machine {
  public:

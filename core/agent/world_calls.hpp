@@ -29,6 +29,7 @@ struct Awaits {
 };
 
 Awaits<world::DiskBatchDone> awaits(const world::DiskBatch& effect);
+inline Awaits<world::DiskBatchDone> awaits(const world::AppendAudit& /*effect*/) { return {"the audit log"}; }
 Awaits<world::DirectoryRead> awaits(const world::ReadDirectory& effect);
 Awaits<world::Computed> awaits(const world::Compute& effect);
 Awaits<world::NameResolved> awaits(const world::ResolveName& effect);

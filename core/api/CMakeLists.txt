@@ -3,7 +3,7 @@ add_library(core_api STATIC)
 target_sources(core_api
   PRIVATE
     call.cpp computation.cpp costs.cpp creation_order.cpp cross_site.cpp needs.cpp page.cpp query.cpp router.cpp shapes.cpp table.cpp
-    acl/acl_login.cpp acl/acl_methods.cpp acl/acl_policies.cpp acl/acl_shapes.cpp acl/acl_tokens.cpp acl/client_assertion.cpp acl/identity.cpp acl/login.cpp
+    acl/acl_login.cpp acl/acl_methods.cpp acl/acl_policies.cpp acl/acl_shapes.cpp acl/acl_tokens.cpp acl/author.cpp acl/client_assertion.cpp acl/identity.cpp acl/login.cpp
     agent/agent.cpp agent/events.cpp agent/inspection.cpp agent/metric_labels.cpp agent/metrics.cpp agent/schedulers.cpp agent/ui.cpp
     allocs/alloc_health.cpp allocs/allocs.cpp allocs/client_fs.cpp allocs/client_tasks.cpp allocs/content_type.cpp allocs/identities.cpp allocs/task_events.cpp
     jobs/deployments.cpp jobs/evals.cpp jobs/evals_delete.cpp jobs/job_actions.cpp jobs/job_source.cpp jobs/job_statuses.cpp jobs/job_versions.cpp
@@ -21,7 +21,7 @@ target_sources(core_api
     variables/variable_access.cpp variables/variables.cpp variables/variables_write.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp creation_order.hpp cross_site.hpp limits.hpp needs.hpp query.hpp read_ahead.hpp route.hpp routes.hpp page.hpp shape_builder.hpp shapes.hpp
-    acl/acl_settings.hpp acl/acl_shapes.hpp acl/client_assertion.hpp acl/identity.hpp acl/login.hpp
+    acl/acl_settings.hpp acl/acl_shapes.hpp acl/author.hpp acl/client_assertion.hpp acl/identity.hpp acl/login.hpp
     agent/events.hpp agent/inspection.hpp agent/metric_labels.hpp agent/metrics.hpp
     allocs/alloc_health.hpp allocs/content_type.hpp allocs/purged.hpp allocs/task_events.hpp
     jobs/equivalent_job.hpp jobs/gateway_entries.hpp jobs/job_holds.hpp jobs/job_intake.hpp jobs/job_source.hpp jobs/job_text.hpp jobs/parsed_job.hpp jobs/payload.hpp jobs/scaling.hpp jobs/server_fields.hpp jobs/spec.hpp
@@ -33,5 +33,7 @@ target_sources(core_api
     plans/drain_effects.hpp plans/drain_forecast.hpp plans/forecast.hpp plans/job_change.hpp plans/jobs_plan.hpp plans/routes.hpp
     search/filter.hpp search/filter_expression.hpp search/filter_value.hpp search/row_filter.hpp search/row_order.hpp
     variables/variable_access.hpp variables/variable_shape.hpp)
-target_link_libraries(core_api PUBLIC core_acl core_consul core_jobspec core_state core_telemetry core_world Boost::json PRIVATE core_crypto core_keyring core_scheduler core_server core_hcl fmt::fmt PkgConfig::re2)
+target_sources(core_api PRIVATE cluster/joining.cpp cluster/leaving.cpp cluster/routes.cpp
+  PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES cluster/routes.hpp)
+target_link_libraries(core_api PUBLIC core_acl core_consul core_jobspec core_state core_telemetry core_world Boost::json PRIVATE core_crypto core_keyring core_trust core_scheduler core_server core_hcl fmt::fmt PkgConfig::re2)
 add_subdirectory(volumes)

@@ -51,7 +51,9 @@ struct Member {
 
 struct TroubledServer {
   std::string name;
-  std::string impairment;  // empty: it has failed
+  std::string impairment;  // empty: it has failed, unless it is working
+  bool is_working = false;
+  std::map<std::string, std::string> warnings{};  // by the keys of core/model/machine_warnings.hpp
 };
 
 struct RaftPeer {
@@ -137,7 +139,7 @@ class View {
   /// Since the leader was last heard from; 0 on the leader.
   virtual Duration last_contact() const = 0;
   virtual std::vector<Member> members() const = 0;
-  /// The servers of this region that have failed or are impaired.
+  /// The servers of this region that have failed, are impaired or have warnings.
   virtual std::vector<TroubledServer> troubled_servers() const { return {}; }
   virtual std::vector<RaftPeer> raft_peers() const = 0;
   virtual std::uint64_t raft_configuration_index() const = 0;
@@ -149,6 +151,8 @@ class View {
   virtual model::RootKey make_root_key(std::string /*key_id*/, WallTime /*now*/) const { return {}; }
   /// The secret ID of a token, made of what only this server has. Nobody can guess it who knows `public_id`, a UUID.
   virtual std::string new_secret(std::string public_id) const { return public_id; }
+  /// The raw key that encrypts gossip, or "".
+  virtual std::string gossip_key() const { return ""; }
   /// How workload identities call who signed them, a URL; empty: they do not say.
   virtual std::string issuer() const { return ""; }
   /// How long a token is valid that introduces a client: when nothing is asked for, and at the most.

@@ -78,6 +78,13 @@ std::optional<Answer> take_namespace(Call& call, const json::object& body) {
 
 Answer permission_denied() { return failure(403, "Permission denied"); }
 
+Answer denied_without(std::string_view capability, std::string_view namespace_) {
+  Answer out = permission_denied();
+  out.body.append(": this request needs ").append(capability);
+  if (namespace_ != "*") out.body.append(" in namespace \"").append(namespace_).append("\"");
+  return out;
+}
+
 std::string new_secret(Call& call) { return call.view.new_secret(call.rng.uuid()); }
 
 bool is_uuid(std::string_view text) {

@@ -83,6 +83,8 @@ std::int64_t last_contact_ms(const View& view);
 
 /// The answer to whoever may not.
 Answer permission_denied();
+/// The same, with what the caller lacks: "node:read", or "read-job" and a namespace that the caller has named.
+Answer denied_without(std::string_view capability, std::string_view namespace_ = "*");
 /// An ID that nobody can guess, whatever else this agent has told.
 std::string new_secret(Call& call);
 bool is_uuid(std::string_view text);

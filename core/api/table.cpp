@@ -4,6 +4,7 @@
 
 #include "core/api/agent/inspection.hpp"
 #include "core/api/catalogue.hpp"
+#include "core/api/cluster/routes.hpp"
 #include "core/api/jobs/job_holds.hpp"
 #include "core/api/namespaces/authority.hpp"
 #include "core/api/operator/archive_route.hpp"
@@ -299,6 +300,7 @@ std::span<const Route> routes() {
   static const std::vector<Route> all = [] {
     std::vector<Route> rows(std::begin(table), std::end(table));
     rows.insert(rows.end(), volumes::routes().begin(), volumes::routes().end());
+    rows.insert(rows.end(), cluster::routes().begin(), cluster::routes().end());
     return rows;
   }();
   return all;

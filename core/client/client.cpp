@@ -22,6 +22,7 @@
 #include "core/client/node/local_node.hpp"
 #include "core/client/node/node_identity.hpp"
 #include "core/client/node/node_metadata.hpp"
+#include "core/client/node/node_warnings.hpp"
 #include "core/client/node/secret_providers.hpp"
 #include "core/client/node/service_attributes.hpp"
 #include "core/client/node/shutdown.hpp"
@@ -81,6 +82,7 @@ using ClientParts = parts::Parts<
     Wired<Store, Config>,
     Wired<LocalNode>,
     Wired<DiskWatch, Calls, Store, LocalNode>,
+    Wired<NodeWarnings, LocalNode>,
     Wired<NodeMetadata, Config, Calls, Store, LocalNode>,
     Wired<ServiceAttributes, Config, Calls, Store, LocalNode>,
     Wired<HardwareReload, Config, Calls, LocalNode>,

@@ -220,6 +220,10 @@ struct VolumeAnswered {
 };
 /// After a reload: the operator may have changed hardware, addresses, or plugins of CNI and of host volumes.
 struct LookAtHostAgain {};
+/// Replaces the machine's warnings (core/model/machine_warnings.hpp), which the node reports as attributes.
+struct WarningsChanged {
+  std::map<std::string, std::string> warnings;
+};
 
 /// The host's and disk's answers arrive as they are, in `world`; so do wishes of operators that concern a running task.
 struct EventKinds
@@ -233,7 +237,7 @@ struct EventKinds
           world::HostMeasured, world::TaskSocketFailed, VolumeCalled, LookAtHostAgain, world::Computed,
           world::TasksFound, world::TaskAdjusted, world::DnsListening, world::DnsQueried, world::DnsForwarded,
           world::PluginStarted, world::PluginEnded, world::PluginLogged, world::PluginAnswered,
-          world::PluginTaskPrepared, world::PluginTaskReleased> {};
+          world::PluginTaskPrepared, world::PluginTaskReleased, WarningsChanged> {};
 using Event = base::Variant<EventKinds>;
 
 /// What a driver tells of such a wish. Of others the host tells the agent itself.

@@ -141,6 +141,11 @@ const MemberTable& Gossip::members() const { return parts_->pool.serf().members(
 
 bool Gossip::is_being_pruned(const std::string& name) const { return parts_->pool.serf().is_being_pruned(name); }
 
+std::string Gossip::primary_key() const {
+  const auto& keys = parts_->pool.outbox().security().keyring;
+  return keys.empty() ? "" : keys.primary();
+}
+
 const Member& Gossip::self() const { return members().at(parts_->pool.config().name); }
 
 bool Gossip::tags_fit(const std::map<std::string, std::string>& tags) {

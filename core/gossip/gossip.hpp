@@ -41,6 +41,8 @@ class Gossip {
   bool is_being_pruned(const std::string& name) const;
   /// Ourselves. Only after the first call.
   const Member& self() const;
+  /// The raw key that encrypts messages, or "".
+  std::string primary_key() const;
   /// `agent-info`'s section "serf", under Serf's names.
   std::map<std::string, std::string> stats() const;
   /// memberlist's and Serf's metrics, under their names: "memberlist.udp.sent".

@@ -162,15 +162,31 @@ struct PeriodicConfig {
   std::string spec_type;
   bool prohibit_overlap = false;
   std::string time_zone;
+  std::int32_t max_concurrent = 0;  // children that may run at once; 0: any number; level 5
 };
-BOOST_DESCRIBE_STRUCT(PeriodicConfig, (), (enabled, spec, specs, spec_type, prohibit_overlap, time_zone))
+BOOST_DESCRIBE_STRUCT(PeriodicConfig, (),
+                      (enabled, spec, specs, spec_type, prohibit_overlap, time_zone, max_concurrent))
 
 struct ParameterizedJobConfig {
   std::string payload;
   std::vector<std::string> meta_required;
   std::vector<std::string> meta_optional;
+  std::int32_t max_concurrent = 0;  // children that may run at once; 0: any number; level 5
 };
-BOOST_DESCRIBE_STRUCT(ParameterizedJobConfig, (), (payload, meta_required, meta_optional))
+BOOST_DESCRIBE_STRUCT(ParameterizedJobConfig, (), (payload, meta_required, meta_optional, max_concurrent))
+
+/// A job of the same namespace, and the status that it must reach.
+struct JobDependency {
+  std::string name;
+  std::string status = "jobComplete";  // or jobFailed, jobRunning
+};
+BOOST_DESCRIBE_STRUCT(JobDependency, (), (name, status))
+
+struct JobDependencies {
+  Duration timeout = std::chrono::hours(1);  // 0: none
+  std::vector<JobDependency> jobs;
+};
+BOOST_DESCRIBE_STRUCT(JobDependencies, (), (timeout, jobs))
 
 struct JobUiLink {
   std::string label;
@@ -236,6 +252,9 @@ struct Job {
   std::uint64_t job_modify_index = 0;
   std::optional<JobUiConfig> ui;
   std::optional<JobVersionTag> version_tag;
+  std::optional<JobDependencies> dependencies{};  // level 5
+  /// The version that the last redeployment created. Allocations with another value are replaced. Level 5.
+  std::uint64_t redeploy_version = 0;
 
   const TaskGroup* find_group(std::string_view group) const;
   bool is_service() const { return job_type(type) == JobType::service; }
@@ -252,7 +271,8 @@ BOOST_DESCRIBE_STRUCT(Job, (),
                        constraints, affinities, spreads, task_groups, update, multiregion, periodic, parameterized_job,
                        dispatched, dispatch_idempotency_token, payload, meta, consul_token, consul_namespace,
                        vault_token, vault_namespace, nomad_token_id, stop, status, status_description, stable, version,
-                       submit_time, create_index, modify_index, job_modify_index, ui, version_tag))
+                       submit_time, create_index, modify_index, job_modify_index, ui, version_tag, dependencies,
+                       redeploy_version))
 
 struct TaskGroupSummary {
   std::int32_t queued = 0;
@@ -330,11 +350,20 @@ struct JsonRules<model::UpdateStrategy> {
 };
 template <>
 struct JsonRules<model::Job> {
-  static constexpr std::array rules{JsonRule{"ui", "UI"}};
+  static constexpr std::array rules{JsonRule{"ui", "UI"}, JsonRule{.field = "dependencies", .omit_empty = true},
+                                    JsonRule{.field = "redeploy_version", .omit_empty = true}};
 };
 template <>
 struct JsonRules<model::JobSummary> {
   static constexpr std::array rules{JsonRule{.field = "held", .omit_empty = true}};
+};
+template <>
+struct JsonRules<model::PeriodicConfig> {
+  static constexpr std::array rules{JsonRule{.field = "max_concurrent", .omit_empty = true}};
+};
+template <>
+struct JsonRules<model::ParameterizedJobConfig> {
+  static constexpr std::array rules{JsonRule{.field = "max_concurrent", .omit_empty = true}};
 };
 template <>
 struct JsonRules<model::JobUiLink> {

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include <boost/describe/class.hpp>
+#include <vector>
 
 #include "core/describe/type.hpp"
 
@@ -20,6 +21,49 @@ struct NodePoolSchedulerConfig {
 };
 BOOST_DESCRIBE_STRUCT(NodePoolSchedulerConfig, (), (scheduler_algorithm, memory_oversubscription_enabled))
 
+struct FifoQueue {};
+BOOST_DESCRIBE_STRUCT(FifoQueue, (), ())
+
+struct TenantFairshare {
+  std::string tenant_type;  // namespace, metadata
+  std::string metadata_key;
+  std::int32_t cpu_weight = 0;
+  std::int32_t memory_weight = 0;
+  std::vector<std::string> exclude_alloc_statuses;
+};
+BOOST_DESCRIBE_STRUCT(TenantFairshare, (),
+                      (tenant_type, metadata_key, cpu_weight, memory_weight, exclude_alloc_statuses))
+
+struct QueueAge {
+  std::int32_t weight = 0;
+  Duration max{};
+};
+BOOST_DESCRIBE_STRUCT(QueueAge, (), (weight, max))
+
+struct QueueJobSize {
+  std::int32_t cpu_weight = 0;
+  std::int64_t cpu_max = 0;  // MHz
+  std::int32_t memory_weight = 0;
+  std::int64_t memory_max = 0;  // MB
+};
+BOOST_DESCRIBE_STRUCT(QueueJobSize, (), (cpu_weight, cpu_max, memory_weight, memory_max))
+
+struct DynamicPriority {
+  Duration calc_interval{};
+  std::optional<TenantFairshare> tenant_fairshare;
+  std::optional<QueueAge> age;
+  std::optional<QueueJobSize> job_size;
+};
+BOOST_DESCRIBE_STRUCT(DynamicPriority, (), (calc_interval, tenant_fairshare, age, job_size))
+
+/// Releases a pool's batch jobs one at a time. It has either `fifo` or `dynamic_priority`.
+struct BatchQueueConfig {
+  Duration constraint_timeout{};  // how long a job for which no node qualifies holds up the others; 0: for ever
+  std::optional<FifoQueue> fifo;
+  std::optional<DynamicPriority> dynamic_priority;
+};
+BOOST_DESCRIBE_STRUCT(BatchQueueConfig, (), (constraint_timeout, fifo, dynamic_priority))
+
 struct NodePool {
   std::string name;
   std::string description;
@@ -28,9 +72,11 @@ struct NodePool {
   Duration node_identity_ttl = std::chrono::hours(24);
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
+  std::optional<BatchQueueConfig> batch_queue_config{};  // level 5
 };
 BOOST_DESCRIBE_STRUCT(NodePool, (),
-                      (name, description, meta, scheduler_configuration, node_identity_ttl, create_index, modify_index))
+                      (name, description, meta, scheduler_configuration, node_identity_ttl, create_index, modify_index,
+                       batch_queue_config))
 
 /// The pool of nodes and jobs that do not specify one.
 inline constexpr std::string_view default_pool = "default";
@@ -45,6 +91,15 @@ inline std::string_view pool_named(std::string_view field) { return field.empty(
 namespace core::describe {
 template <>
 struct JsonRules<model::NodePool> {
-  static constexpr std::array rules{JsonRule{"node_identity_ttl", "NodeIdentityTTL"}};
+  static constexpr std::array rules{JsonRule{"node_identity_ttl", "NodeIdentityTTL"},
+                                    JsonRule{.field = "batch_queue_config", .omit_empty = true}};
+};
+template <>
+struct JsonRules<model::TenantFairshare> {
+  static constexpr std::array rules{JsonRule{"cpu_weight", "CpuWeight"}};
+};
+template <>
+struct JsonRules<model::QueueJobSize> {
+  static constexpr std::array rules{JsonRule{"cpu_weight", "CpuWeight"}, JsonRule{"cpu_max", "CpuMax"}};
 };
 }  // namespace core::describe

@@ -79,6 +79,8 @@ struct Config {
   ReplicationConfig replication;
   /// No setting, and not described: the simulator lets its servers share work. It must outlive the server.
   PureResults* pure_results = nullptr;
+  /// Likewise: what the first leader of a simulated managed cluster writes. `cluster init` puts it into a snapshot.
+  std::shared_ptr<const state::SetClusterTrust> founders{};
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, version, revision, bootstrap_expect, dev, rpc_advertise,
@@ -171,6 +173,7 @@ struct SettingsChanged {
   Duration snapshot_interval{};
   std::uint64_t trailing_logs = 0;
   std::optional<SchedulerWorkers> schedulers{};
+  std::map<std::string, std::string> tags{};  // to set in gossip; an empty value removes the tag
 };
 
 /// The process stood still for so long, which its clock leaves out.

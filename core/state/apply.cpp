@@ -107,7 +107,7 @@ Apply::Error Apply::replace_all(const RestoreSnapshot& last) {
   auto tables = std::move(restore).finish_tables();
   if (!tables) return tables.error();
   index_ = index;
-  tables_ = std::move(*tables);
+  keep_trust(std::exchange(tables_, std::move(*tables)));
   tables_.drop_restore_parts();
   for (std::size_t table = 0; table < table_count; ++table) {
     if (table < common_table_count || tables_.index_of(static_cast<Table>(table)) != 0)

@@ -80,9 +80,25 @@ class Apply {
                              const std::function<bool(const model::HostVolumeClaim&)>& is_meant);
   void erase_claims(const model::Job& job);
 
+  // trust.cpp
+  Error on(const SetClusterTrust& command);
+  Error on(const AddMember& command);
+  Error on(const RenewCertificates& command);
+  Error on(const RemoveMember& command);
+  void keep_trust(const Tables& replaced);
+
   // holds.cpp
   Error on(const HoldJob& command);
   Error check_is_not_held(std::string_view namespace_, std::string_view job_id) const;
+
+  // gates.cpp
+  Error on(const ChangeGates& command);
+  Ref<model::JobGate> gate_of(const std::string& key) const;
+  Error check_has_no_cycle(const model::Job& job) const;
+  /// Call before the job is registered. Returns false if the gate keeps it as an update, to register it later.
+  bool pass_to_gate(const RegisterJob& command, const Ref<model::Job>& before);
+  void begin_wait(const model::Job& job, const std::string& eval_id, bool skips_dependencies);
+  void drop_gate(const std::string& key);
 
   // rebalances.cpp
   Error on(const StartRebalance& command);

@@ -25,9 +25,13 @@
 #include "core/model/scheduler_config.hpp"
 #include "core/model/variable.hpp"
 #include "core/state/record.hpp"
+#include "core/state/trust_commands.hpp"
 #include "core/state/volume_commands.hpp"
 
 namespace core::state {
+
+/// Who asked for a command, for the history of changes. Null in the servers' own commands. Level 5.
+using CommandAuthor = std::shared_ptr<const model::Author>;
 
 /// A client registers, or registers again with other properties. Keeps the creation index and, for a node
 /// that was there, its eligibility and drain.
@@ -41,6 +45,7 @@ struct DeregisterNodes {
   std::vector<std::string> node_ids;
   std::vector<model::Evaluation> evals;
   WallTime time;
+  CommandAuthor author{};
 };
 struct UpdateNodeStatus {
   std::string node_id;
@@ -55,6 +60,7 @@ struct UpdateNodeEligibility {
   std::optional<model::NodeEvent> event;
   std::vector<model::Evaluation> evals;
   WallTime time;
+  CommandAuthor author{};
 };
 /// `enforce_index`: refuse unless the stored job's job_modify_index is this (0: unless there is none).
 struct RegisterJob {
@@ -66,6 +72,10 @@ struct RegisterJob {
   std::shared_ptr<const model::JobSource> source{};  // only its text and variables count
   std::uint64_t drop_scaling_events = 0;  // of the oldest, before `scaling` is added: the row has a size limit
   bool once_per_token = false;            // refuse if its parent has a child with its idempotency token
+  CommandAuthor author{};
+  std::optional<std::uint64_t> reverts_to{};  // a version, for the history; level 5
+  bool skips_dependencies = false;  // they are met, or a running job returns to a version that ran before; level 5
+  bool skips_gate = false;          // for dry runs, which show what follows the wait; level 5
 };
 struct DeregisterJob {
   std::string namespace_;
@@ -74,6 +84,7 @@ struct DeregisterJob {
   std::optional<model::Evaluation> eval;
   WallTime time;
   bool no_shutdown_delay = false;  // of the job's allocations, whatever their groups and tasks say
+  CommandAuthor author{};
 };
 /// Stores evaluations, new or changed.
 struct UpdateEvals {
@@ -131,11 +142,14 @@ struct UpdateDesiredTransition {
   /// servers have since changed the job or one of them, so that two duties cannot both use a group's last spare
   /// instance. 0: no such check. Level 4.
   std::uint64_t chosen_at_index = 0;
+  CommandAuthor author{};
 };
 /// The cluster's name for itself, written once by its first leader.
 struct SetClusterMetadata {
   std::string cluster_id;
   WallTime time;
+  /// Makes this an entry of level 5, which starts the history. `cluster_id` may then be empty.
+  bool starts_history = false;
 };
 /// How the leader is to keep the set of servers. `enforce_index`: refuse unless the stored one's modify_index is this.
 struct SetAutopilotConfig {
@@ -165,6 +179,7 @@ struct UpdateDeployment {
   WallTime time;
   /// Refuse if the job is no longer of the deployment's version: `job` must not overwrite what an operator registered.
   bool only_if_current = false;
+  CommandAuthor author{};
 };
 /// Its canaries are healthy: the rest may follow. Refused while they are not.
 struct PromoteDeployment {
@@ -172,6 +187,7 @@ struct PromoteDeployment {
   std::vector<std::string> groups;  // empty: all
   std::optional<model::Evaluation> eval;
   WallTime time;
+  CommandAuthor author{};
 };
 /// Marks a version of a job as one that may be gone back to, or as none.
 struct SetJobStability {
@@ -199,6 +215,7 @@ struct DrainNode {
   std::optional<model::NodeEvent> event;
   std::vector<model::Evaluation> evals;
   WallTime time;
+  CommandAuthor author{};
 };
 /// A periodic job was launched for the time `launch`: its child is registered with it, unless the time is to be
 /// skipped.
@@ -209,6 +226,7 @@ struct LaunchJob {
   std::optional<model::Job> child;
   std::optional<model::Evaluation> eval;
   WallTime time;
+  CommandAuthor author{};
 };
 /// Holds a job that has no running allocations, or releases it. A periodic job that is released is launched next for
 /// the first time after `launched_until`. Changes nothing where the job is already as it is wanted.
@@ -219,6 +237,7 @@ struct HoldJob {
   WallTime launched_until{};
   std::optional<model::Evaluation> eval{};
   WallTime time;
+  CommandAuthor author{};
 };
 /// How the schedulers are to work from now on. `enforce_index` as above.
 struct SetSchedulerConfig {
@@ -279,13 +298,27 @@ struct UpdateRebalance {
   std::uint64_t chosen_at_index = 0;  // as in UpdateDesiredTransition, for `moves`
   WallTime time{};
 };
+struct GateChange {
+  std::string namespace_;
+  std::string job_id;
+  std::uint64_t gate_index = 0;  // the change is passed over unless this is the gate's modify_index
+  model::GateStage stage = model::GateStage::open;
+  std::string description{};
+  std::optional<model::Evaluation> eval{};  // is stored with the change
+};
+/// Moves waiting jobs to later stages of their gates. Level 5.
+struct ChangeGates {
+  std::vector<GateChange> changes;
+  WallTime time;
+};
 BOOST_DESCRIBE_STRUCT(RegisterNode, (), (node, evals, time, events))
-BOOST_DESCRIBE_STRUCT(DeregisterNodes, (), (node_ids, evals, time))
+BOOST_DESCRIBE_STRUCT(DeregisterNodes, (), (node_ids, evals, time, author))
 BOOST_DESCRIBE_STRUCT(UpdateNodeStatus, (), (node_id, status, event, evals, time))
-BOOST_DESCRIBE_STRUCT(UpdateNodeEligibility, (), (node_id, eligibility, event, evals, time))
+BOOST_DESCRIBE_STRUCT(UpdateNodeEligibility, (), (node_id, eligibility, event, evals, time, author))
 BOOST_DESCRIBE_STRUCT(RegisterJob, (),
-                      (job, enforce_index, eval, time, scaling, source, drop_scaling_events, once_per_token))
-BOOST_DESCRIBE_STRUCT(DeregisterJob, (), (namespace_, job_id, purge, eval, time, no_shutdown_delay))
+                      (job, enforce_index, eval, time, scaling, source, drop_scaling_events, once_per_token, author,
+                       reverts_to, skips_dependencies, skips_gate))
+BOOST_DESCRIBE_STRUCT(DeregisterJob, (), (namespace_, job_id, purge, eval, time, no_shutdown_delay, author))
 BOOST_DESCRIBE_STRUCT(UpdateEvals, (), (evals, time))
 BOOST_DESCRIBE_STRUCT(JobName, (), (namespace_, job_id))
 BOOST_DESCRIBE_STRUCT(DeleteEvals, (), (eval_ids, alloc_ids, deployment_ids, jobs, node_ids, time, chosen_at_index))
@@ -294,18 +327,18 @@ BOOST_DESCRIBE_STRUCT(ApplyPlanResult, (),
                        deployment_sizes, claims_by_instance))
 BOOST_DESCRIBE_STRUCT(ClientReport, (), (node_id, life, number))
 BOOST_DESCRIBE_STRUCT(UpdateAllocsFromClient, (), (allocs, evals, time, reports))
-BOOST_DESCRIBE_STRUCT(UpdateDesiredTransition, (), (transitions, evals, time, chosen_at_index))
-BOOST_DESCRIBE_STRUCT(SetClusterMetadata, (), (cluster_id, time))
+BOOST_DESCRIBE_STRUCT(UpdateDesiredTransition, (), (transitions, evals, time, chosen_at_index, author))
+BOOST_DESCRIBE_STRUCT(SetClusterMetadata, (), (cluster_id, time, starts_history))
 BOOST_DESCRIBE_STRUCT(SetAutopilotConfig, (), (config, enforce_index, time))
 BOOST_DESCRIBE_STRUCT(RestoreSnapshot, (), (restore_id, part, last, entries, time))
 BOOST_DESCRIBE_STRUCT(UpdateDeployment, (),
-                      (deployment_id, healthy, unhealthy, change, job, eval, time, only_if_current))
-BOOST_DESCRIBE_STRUCT(PromoteDeployment, (), (deployment_id, groups, eval, time))
+                      (deployment_id, healthy, unhealthy, change, job, eval, time, only_if_current, author))
+BOOST_DESCRIBE_STRUCT(PromoteDeployment, (), (deployment_id, groups, eval, time, author))
 BOOST_DESCRIBE_STRUCT(SetJobStability, (), (namespace_, job_id, version, stable, time))
 BOOST_DESCRIBE_STRUCT(TagJobVersion, (), (namespace_, job_id, version, tag, time))
-BOOST_DESCRIBE_STRUCT(DrainNode, (), (node_id, drain, mark_eligible, complete, meta, event, evals, time))
-BOOST_DESCRIBE_STRUCT(LaunchJob, (), (namespace_, job_id, launch, child, eval, time))
-BOOST_DESCRIBE_STRUCT(HoldJob, (), (namespace_, job_id, held, launched_until, eval, time))
+BOOST_DESCRIBE_STRUCT(DrainNode, (), (node_id, drain, mark_eligible, complete, meta, event, evals, time, author))
+BOOST_DESCRIBE_STRUCT(LaunchJob, (), (namespace_, job_id, launch, child, eval, time, author))
+BOOST_DESCRIBE_STRUCT(HoldJob, (), (namespace_, job_id, held, launched_until, eval, time, author))
 BOOST_DESCRIBE_STRUCT(SetSchedulerConfig, (), (config, enforce_index, time))
 BOOST_DESCRIBE_STRUCT(PutNodePool, (), (pool, time))
 BOOST_DESCRIBE_STRUCT(DeleteNodePool, (), (name, time))
@@ -316,6 +349,8 @@ BOOST_DESCRIBE_STRUCT(ChangeVariable, (), (change, variable, time))
 BOOST_DESCRIBE_STRUCT(StartRebalance, (), (rebalance, time))
 BOOST_DESCRIBE_STRUCT(MoveChange, (), (move, status, description, alloc_id))
 BOOST_DESCRIBE_STRUCT(UpdateRebalance, (), (rebalance_id, moves, status, description, evals, chosen_at_index, time))
+BOOST_DESCRIBE_STRUCT(GateChange, (), (namespace_, job_id, gate_index, stage, description, eval))
+BOOST_DESCRIBE_STRUCT(ChangeGates, (), (changes, time))
 
 struct CommandKinds
     : base::Alternatives<RegisterNode, DeregisterNodes, UpdateNodeStatus, UpdateNodeEligibility, RegisterJob,
@@ -324,7 +359,8 @@ struct CommandKinds
                          UpdateDeployment, PromoteDeployment, SetJobStability, DrainNode, LaunchJob, SetSchedulerConfig,
                          TagJobVersion, PutNodePool, DeleteNodePool, PutRows, DeleteRows, BootstrapAcl, ChangeVariable,
                          PutHostVolume, DeleteHostVolume, DeleteHostVolumeClaim, PutCsiVolume, DeleteCsiVolume,
-                         ChangeCsiClaim, HoldJob, StartRebalance, UpdateRebalance> {};
+                         ChangeCsiClaim, HoldJob, StartRebalance, UpdateRebalance, SetClusterTrust, AddMember,
+                         RenewCertificates, RemoveMember, ChangeGates> {};
 using Command = base::Variant<CommandKinds, base::Copies::yes>;
 
 /// One entry of the log, as it is encoded.

@@ -15,15 +15,19 @@
 #include "core/base/variant.hpp"
 #include "core/describe/type.hpp"
 #include "core/model/acl.hpp"
+#include "core/model/announced_problem.hpp"
 #include "core/model/autopilot.hpp"
 #include "core/model/deployment.hpp"
 #include "core/model/evaluation.hpp"
+#include "core/model/history.hpp"
+#include "core/model/job_gate.hpp"
 #include "core/model/job_source.hpp"
 #include "core/model/namespace.hpp"
 #include "core/model/node.hpp"
 #include "core/model/node_pool.hpp"
 #include "core/model/rebalance.hpp"
 #include "core/model/scheduler_config.hpp"
+#include "core/model/trust.hpp"
 #include "core/model/variable.hpp"
 #include "core/model/volume.hpp"
 
@@ -132,6 +136,34 @@ struct CsiVolumeRecord {
 struct RebalanceRecord {
   std::shared_ptr<const model::Rebalance> rebalance;
 };
+struct ClusterTrustRecord {
+  std::shared_ptr<const model::ClusterTrust> trust;
+};
+
+struct ClusterMemberRecord {
+  std::shared_ptr<const model::ClusterMember> member;
+};
+
+struct JoinTokenRecord {
+  std::shared_ptr<const model::JoinToken> token;
+};
+
+struct AnnouncedProblemRecord {
+  std::shared_ptr<const model::AnnouncedProblem> problem;
+};
+
+struct RunHistoryRecord {
+  std::shared_ptr<const model::RunHistory> history;
+};
+
+struct HistoryEntryRecord {
+  std::shared_ptr<const model::HistoryEntry> entry;
+};
+
+struct JobGateRecord {
+  std::shared_ptr<const model::JobGate> gate;
+};
+
 BOOST_DESCRIBE_STRUCT(SnapshotHead, (), (index, table_indexes, cluster_id, ahead))
 BOOST_DESCRIBE_STRUCT(NodeRecord, (), (node))
 BOOST_DESCRIBE_STRUCT(JobRecord, (), (job))
@@ -162,6 +194,13 @@ BOOST_DESCRIBE_STRUCT(HostVolumeRecord, (), (volume))
 BOOST_DESCRIBE_STRUCT(HostVolumeClaimRecord, (), (claim))
 BOOST_DESCRIBE_STRUCT(CsiVolumeRecord, (), (volume))
 BOOST_DESCRIBE_STRUCT(RebalanceRecord, (), (rebalance))
+BOOST_DESCRIBE_STRUCT(ClusterTrustRecord, (), (trust))
+BOOST_DESCRIBE_STRUCT(ClusterMemberRecord, (), (member))
+BOOST_DESCRIBE_STRUCT(JoinTokenRecord, (), (token))
+BOOST_DESCRIBE_STRUCT(AnnouncedProblemRecord, (), (problem))
+BOOST_DESCRIBE_STRUCT(RunHistoryRecord, (), (history))
+BOOST_DESCRIBE_STRUCT(HistoryEntryRecord, (), (entry))
+BOOST_DESCRIBE_STRUCT(JobGateRecord, (), (gate))
 
 struct RecordKinds
     : base::Alternatives<SnapshotHead, NodeRecord, JobRecord, JobVersionRecord, JobSummaryRecord, EvalRecord,
@@ -169,7 +208,9 @@ struct RecordKinds
                          PeriodicLaunchRecord, SchedulerConfigRecord, ScalingEventsRecord, NodePoolRecord,
                          NamespaceRecord, AclPolicyRecord, AclRoleRecord, AclTokenRecord, OneTimeTokenRecord,
                          AuthMethodRecord, BindingRuleRecord, VariableRecord, RootKeyRecord, JobSourceRecord,
-                         HostVolumeRecord, HostVolumeClaimRecord, CsiVolumeRecord, RebalanceRecord> {};
+                         HostVolumeRecord, HostVolumeClaimRecord, CsiVolumeRecord, RebalanceRecord, ClusterTrustRecord,
+                         ClusterMemberRecord, JoinTokenRecord, AnnouncedProblemRecord, RunHistoryRecord,
+                         HistoryEntryRecord, JobGateRecord> {};
 using Record = base::Variant<RecordKinds, base::Copies::yes>;
 
 /// A record as it is encoded.

@@ -50,13 +50,22 @@ enum class Table {
   host_volumes,
   host_volume_claims,
   csi_volumes,
-  rebalances
+  rebalances,
+  cluster_trust,
+  cluster_members,
+  join_tokens,
+  announced_problems,
+  run_histories,
+  history_entries,
+  job_gates
 };
 BOOST_DESCRIBE_ENUM(Table, nodes, jobs, job_versions, job_summaries, evals, allocs, deployments, cluster_meta,
                     autopilot, services, periodic_launches, scheduler_config, scaling_events, node_pools, namespaces,
                     acl_policies, acl_roles, acl_tokens, one_time_tokens, auth_methods, binding_rules, acl_bootstrap,
-                    variables, root_keys, job_sources, host_volumes, host_volume_claims, csi_volumes, rebalances)
-inline constexpr std::size_t table_count = 29;
+                    variables, root_keys, job_sources, host_volumes, host_volume_claims, csi_volumes, rebalances,
+                    cluster_trust, cluster_members, join_tokens, announced_problems, run_histories, history_entries,
+                    job_gates)
+inline constexpr std::size_t table_count = 36;
 /// The tables that level 3 knows. A later table keeps index 0 until it has a row, so that older servers can still read
 /// the snapshots.
 inline constexpr std::size_t common_table_count = 28;
@@ -67,6 +76,8 @@ std::string pair_key(std::string_view first, std::string_view second);
 std::string job_key(std::string_view namespace_, std::string_view job_id);
 /// Returns the key of a job version. Newer versions sort first.
 std::string version_key(std::string_view job_key, std::uint64_t version);
+/// Returns a key that sorts the entries of jobs before those of nodes, and then the oldest first.
+std::string history_key(const model::HistoryEntry& entry);
 
 struct Nodes {
   static constexpr Table id = Table::nodes;
@@ -231,6 +242,57 @@ struct Rebalances {
   static std::string key(const Value&) { return std::string(latest); }
 };
 
+/// This table has at most one row.
+struct ClusterTrusts {
+  static constexpr Table id = Table::cluster_trust;
+  using Value = model::ClusterTrust;
+  using Record = ClusterTrustRecord;
+  static std::string key(const Value&) { return "trust"; }
+};
+
+struct ClusterMembers {
+  static constexpr Table id = Table::cluster_members;
+  using Value = model::ClusterMember;
+  using Record = ClusterMemberRecord;
+  static std::string key(const Value& row) { return row.key_id; }
+};
+
+struct JoinTokens {
+  static constexpr Table id = Table::join_tokens;
+  using Value = model::JoinToken;
+  using Record = JoinTokenRecord;
+  static std::string key(const Value& row) { return row.id; }
+};
+
+struct AnnouncedProblems {
+  static constexpr Table id = Table::announced_problems;
+  using Value = model::AnnouncedProblem;
+  using Record = AnnouncedProblemRecord;
+  static std::string key(const Value& row) { return row.id; }
+};
+
+struct RunHistories {
+  static constexpr Table id = Table::run_histories;
+  using Value = model::RunHistory;
+  using Record = RunHistoryRecord;
+  static std::string key(const Value& row) { return job_key(row.namespace_, row.job_id); }
+};
+
+struct HistoryEntries {
+  static constexpr Table id = Table::history_entries;
+  using Value = model::HistoryEntry;
+  using Record = HistoryEntryRecord;
+  static std::string key(const Value& row) { return history_key(row); }
+};
+
+/// Only jobs that wait, or whose wait has failed, have a row.
+struct JobGates {
+  static constexpr Table id = Table::job_gates;
+  using Value = model::JobGate;
+  using Record = JobGateRecord;
+  static std::string key(const Value& row) { return job_key(row.namespace_, row.job_id); }
+};
+
 template <class... Of>
 struct TableList {
   /// Calls visit(table) for each table in order. Stops and returns false if `visit` returns false.
@@ -250,10 +312,11 @@ struct TableList {
 using PlainTables =
     TableList<Nodes, Jobs, JobVersions, JobSummaries, Evals, Deployments, PeriodicLaunches, SchedulerConfigs,
               ScalingEvents, NodePools, Namespaces, AclPolicies, AclRoles, AclTokens, OneTimeTokens, AuthMethods,
-              BindingRules, Variables, RootKeys, JobSources, HostVolumes, HostVolumeClaims, CsiVolumes, Rebalances>;
+              BindingRules, Variables, RootKeys, JobSources, HostVolumes, HostVolumeClaims, CsiVolumes, Rebalances,
+              ClusterTrusts, ClusterMembers, JoinTokens, AnnouncedProblems, RunHistories, HistoryEntries, JobGates>;
 
 /// The tables that PutRows and DeleteRows write verbatim.
-using WholeTables =
-    TableList<Namespaces, AclPolicies, AclRoles, AclTokens, OneTimeTokens, AuthMethods, BindingRules, RootKeys>;
+using WholeTables = TableList<Namespaces, AclPolicies, AclRoles, AclTokens, OneTimeTokens, AuthMethods, BindingRules,
+                              RootKeys, JoinTokens, AnnouncedProblems>;
 
 }  // namespace core::state

@@ -54,6 +54,8 @@ struct Applied {
   std::vector<ServingChange> serving{};
 };
 
+inline constexpr std::uint32_t level_of_history = 5;
+
 /// For a scan that leaves nothing out.
 inline constexpr auto every_cold_row = [](const std::string& /*id*/, std::uint64_t /*create_index*/) { return true; };
 
@@ -206,6 +208,10 @@ class State {
   Ref<model::PeriodicLaunch> periodic_launch(std::string_view namespace_, std::string_view job_id) const;
   /// How a job was scaled; null when it never was.
   Ref<model::JobScalingEvents> scaling_events(std::string_view namespace_, std::string_view job_id) const;
+  /// The changes of a job, oldest first. An empty namespace selects a node.
+  void history_of(std::string_view namespace_, std::string_view id, const Visit<model::HistoryEntry>& visit) const;
+  /// Whether changes and the results of runs are recorded. They are from the first entry of level 5 on.
+  bool keeps_history() const { return level_.level >= level_of_history; }
 
   /// Indexes and totals that save a walk over all rows (shortlists.hpp).
   const Shortlists& shortlists() const { return tables_.shortlists(); }

@@ -108,6 +108,10 @@ class Tables {
   const Index<model::AclToken>& tokens_by_secret() const { return tokens_by_secret_; }
   /// Keys: pair_key(node ID, name).
   const Index<model::DynamicHostVolume>& host_volumes_by_node() const { return host_volumes_by_node_; }
+  /// The history of nodes, or of jobs. Keys: pair_key(job_key(namespace, subject ID), history_key).
+  const Index<model::HistoryEntry>& history_by_subject(bool of_nodes) const {
+    return of_nodes ? history_by_node_ : history_by_job_;
+  }
   JobUse job_use(std::string_view job_key) const;
   const Shortlists& shortlists() const;
   /// Counts by model::serving_if_reachable(). Keys: pair_key(job_key, group).
@@ -179,6 +183,8 @@ class Tables {
   void unindex(const model::AclToken& token) { tokens_by_secret_.erase(token.secret_id); }
   void index(const Ref<model::DynamicHostVolume>& volume);
   void unindex(const model::DynamicHostVolume& volume);
+  void index(const Ref<model::HistoryEntry>& entry);
+  void unindex(const model::HistoryEntry& entry);
   void index_by_node(const Ref<model::Allocation>& alloc);
   void unindex(const model::Allocation& alloc);
   void index_services(const Ref<model::Allocation>& alloc);
@@ -218,6 +224,8 @@ class Tables {
   Index<model::Deployment> deployments_by_job_;
   Index<model::AclToken> tokens_by_secret_;
   Index<model::DynamicHostVolume> host_volumes_by_node_;
+  Index<model::HistoryEntry> history_by_job_;
+  Index<model::HistoryEntry> history_by_node_;
   PersistentMap<JobUse> job_use_;
   PersistentMap<std::uint64_t> serving_by_group_;
   model::detail::Compact shortlists_;  // held by pointer, so that only its readers depend on its header

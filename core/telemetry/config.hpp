@@ -46,10 +46,16 @@ struct Config {
   bool hooks = true;
   bool task_metadata = false;
   std::vector<std::string> metadata_keys;  // empty means all keys
+
+  /// How often the leader looks for problems. If zero, it never does, and no agent watches its disk space.
+  Duration problem_interval{};
+  std::string problem_webhook_url{};
+  std::string problem_webhook_token{};
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (host, host_in, prefixes, filter_default, prometheus, sinks, collection_interval,
                        in_memory_interval, in_memory_retention, process, dispatched_job_summaries, rpc_identity_labels,
-                       hooks, task_metadata, metadata_keys))
+                       hooks, task_metadata, metadata_keys, problem_interval, problem_webhook_url,
+                       problem_webhook_token))
 
 }  // namespace core::telemetry

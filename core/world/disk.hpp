@@ -81,6 +81,13 @@ struct DiskBatchDone {
   /// last so many operations, the failed one included, may then be sent again. A failed sync never allows that.
   std::uint32_t ops_to_retry = 0;
 };
+/// Effect: append lines to the audit log and sync it, then answer with DiskBatchDone. One is under way at a time.
+struct AppendAudit {
+  DiskToken token;
+  std::string lines;
+};
+BOOST_DESCRIBE_STRUCT(AppendAudit, (), (token, lines))
+
 /// Effect: read every regular file directly in `path` (not below). A directory that is not there reads as empty.
 struct ReadDirectory {
   DiskToken token;

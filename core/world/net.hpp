@@ -66,7 +66,14 @@ struct StreamSecured {
   StreamId stream;
   std::vector<std::string> names;  // of the other side's certificate: the common name, then the DNS names
   std::string problem;             // why that certificate is not to be trusted, in Go's words; empty: it is valid
+  std::string chain{};             // the certificates as shown, in PEM
 };
+/// Effect: from now on, all ports show this chain, in PEM, for the key that the agent has.
+struct UseCertificate {
+  std::string chain;
+};
+BOOST_DESCRIBE_STRUCT(UseCertificate, (), (chain))
+
 /// How an agent speaks on its RPC port, and to others'.
 struct RpcTls {
   bool enabled = false;
@@ -108,7 +115,7 @@ BOOST_DESCRIBE_STRUCT(ConnectionRefused, (), (listener, peer, reason))
 BOOST_DESCRIBE_STRUCT(OpenStream, (), (stream, to))
 BOOST_DESCRIBE_STRUCT(StreamConnected, (), (stream))
 BOOST_DESCRIBE_STRUCT(OpenTlsStream, (), (stream, to))
-BOOST_DESCRIBE_STRUCT(StreamSecured, (), (stream, names, problem))
+BOOST_DESCRIBE_STRUCT(StreamSecured, (), (stream, names, problem, chain))
 BOOST_DESCRIBE_STRUCT(RpcTls, (), (enabled, upgrade, verify_names))
 BOOST_DESCRIBE_STRUCT(StreamReceived, (), (stream, bytes))
 BOOST_DESCRIBE_STRUCT(StreamClosed, (), (stream, reason))

@@ -37,6 +37,7 @@ struct ApiRequested {
   /// Only the head has come, and a large body is to follow. Status 100 lets it in, and the whole request comes again
   /// under the same number. Any other answer is the last, and the body is not read.
   bool body_follows = false;
+  std::string remote_address{};  // IP:PORT; empty at a task's socket
 };
 /// Event: a message of the websocket that a request has become (ApiAnswered with status 101).
 struct ApiReceived {
@@ -88,6 +89,7 @@ struct Reloaded {
   ClientTls api_tls{};          // how this agent's own HTTP API is called from beside it
   WallTime certificate_ends{};  // of the one that this agent shows; not set: it has none
   std::optional<ReloadedSettings> settings{};
+  WallTime ca_ends{};  // not set: there is no CA
 };
 /// Effect: read the configuration again, as for SIGHUP. Answered by ReloadEnded, after Reloaded if it succeeded.
 struct ReloadConfig {
@@ -150,7 +152,7 @@ struct LoopWasSlow {
 
 BOOST_DESCRIBE_STRUCT(LoopWasSlow, (), (event, took, computed))
 BOOST_DESCRIBE_STRUCT(Woken, (), ())
-BOOST_DESCRIBE_STRUCT(ApiRequested, (), (request, method, target, headers, body, by_task, body_follows))
+BOOST_DESCRIBE_STRUCT(ApiRequested, (), (request, method, target, headers, body, by_task, body_follows, remote_address))
 BOOST_DESCRIBE_STRUCT(ApiReceived, (), (request, bytes))
 BOOST_DESCRIBE_STRUCT(ApiCancelled, (), (request))
 BOOST_DESCRIBE_STRUCT(ApiAnswered, (), (request, status, headers, body, more))
@@ -158,7 +160,7 @@ BOOST_DESCRIBE_STRUCT(ApiStreamed, (), (request, bytes, more, is_cut))
 BOOST_DESCRIBE_STRUCT(Signalled, (), (signal))
 BOOST_DESCRIBE_STRUCT(Reloaded, (),
                       (log_level, raft_snapshot_threshold, raft_snapshot_interval, raft_trailing_logs, rpc_tls, api_tls,
-                       certificate_ends, settings))
+                       certificate_ends, settings, ca_ends))
 BOOST_DESCRIBE_STRUCT(ReloadedSettings, (), (scheduler_count, enabled_schedulers, client_meta, shown))
 BOOST_DESCRIBE_STRUCT(ReloadConfig, (), (token))
 BOOST_DESCRIBE_STRUCT(ReloadEnded, (), (token, error))

@@ -31,7 +31,7 @@ std::expected<std::unique_ptr<LogFile>, std::string> LogFile::open(LogFileConfig
 
 bool LogFile::reopen() {
   // Names of jobs, addresses and errors are the operators' business, not everybody's.
-  const int fd = ::open(config_.path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0640);
+  const int fd = ::open(config_.path.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, config_.mode);
   file_.reset(fd < 0 ? nullptr : ::fdopen(fd, "a"));
   if (!file_) {
     if (fd >= 0) ::close(fd);
@@ -40,6 +40,7 @@ bool LogFile::reopen() {
   std::error_code ignored;
   const auto size = fs::file_size(config_.path, ignored);
   bytes_ = ignored ? 0 : size;
+  is_name_synced_ = false;
   opened_ = clock::wall_now();
   return true;
 }
@@ -57,6 +58,21 @@ void LogFile::write(core::WallTime at, std::string_view line) {
 
 void LogFile::flush() {
   if (file_) std::fflush(file_.get());
+}
+
+int LogFile::sync() {
+  if (!file_ || std::fflush(file_.get()) != 0 || std::ferror(file_.get()) != 0 ||
+      ::fdatasync(::fileno(file_.get())) != 0)
+    return errno != 0 ? errno : EIO;
+  if (std::exchange(is_name_synced_, true)) return 0;
+  for (const char* up : {".", ".."}) {
+    const int folder = ::open((fs::path(config_.path).parent_path() / up).c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (folder < 0) continue;
+    const int error = ::fsync(folder) == 0 || errno == EINVAL ? 0 : errno;
+    ::close(folder);
+    if (error != 0) return error;
+  }
+  return 0;
 }
 
 void LogFile::rotate(core::WallTime at) {

@@ -18,6 +18,7 @@ struct LogFileConfig {
   core::Duration rotate_after = std::chrono::hours(24);
   std::uint64_t rotate_bytes = 0;  // 0: by age only
   std::size_t keep_files = 0;      // rotated ones; 0: all
+  unsigned mode = 0640;
 
   std::string current_file() const { return path.ends_with('/') ? path + "nomad.log" : path; }
 };
@@ -30,6 +31,8 @@ class LogFile {
 
   void write(core::WallTime at, std::string_view line);
   void flush();
+  /// Makes the lines and the name of the file durable. Returns 0, or the errno of any failure since it was opened.
+  int sync();
 
  private:
   explicit LogFile(LogFileConfig config) : config_(std::move(config)) {}
@@ -42,6 +45,7 @@ class LogFile {
   std::string extension_;  // ".log"
   std::unique_ptr<std::FILE, int (*)(std::FILE*)> file_{nullptr, &std::fclose};
   core::WallTime opened_;
+  bool is_name_synced_ = false;
   std::uint64_t bytes_ = 0;
 };
 

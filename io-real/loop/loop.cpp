@@ -20,6 +20,7 @@
 #include "io-real/disk/file_disk.hpp"
 #include "io-real/disk/memory_disk.hpp"
 #include "io-real/dns/server.hpp"
+#include "io-real/loop/audit_file.hpp"
 #include "io-real/loop/log_line.hpp"
 #include "io-real/loop/memory.hpp"
 #include "io-real/loop/relay_sockets.hpp"
@@ -92,6 +93,13 @@ struct Loop::Impl {
   void on(world::CloseStream& effect) { streams->carry_out(effect); }
   void on(world::ResolveName& effect) { resolver->carry_out(std::move(effect)); }
   void on(world::ReloadConfig& effect) { post(world::ReloadEnded{effect.token, reload()}); }
+  void on(world::UseCertificate& effect) {
+    for (const net::TlsContext& port : {config.tls.http, config.tls.rpc})
+      if (port && !net::use_certificate(port, effect.chain))
+        log->write(now.wall,
+                   {world::LogLevel::error, "agent", "the new TLS certificate does not fit this machine's key", {}});
+  }
+  void on(world::AppendAudit& effect) { audit->carry_out(std::move(effect)); }
   void on(world::DiskBatch& effect) { disk->carry_out(std::move(effect)); }
   void on(world::ReadDirectory& effect) { disk->carry_out(std::move(effect)); }
   void on(world::ApiAnswered& effect) { http->carry_out(std::move(effect)); }
@@ -172,6 +180,7 @@ struct Loop::Impl {
   // The carriers, whose threads and handlers use all of the above.
   std::unique_ptr<LogSink> log;
   std::unique_ptr<disk::Disk> disk;
+  std::optional<AuditFile> audit;
   std::unique_ptr<net::Streams> streams;
   std::unique_ptr<net::Datagrams> datagrams;
   std::unique_ptr<net::http::HttpServer> http;
@@ -201,6 +210,7 @@ std::expected<void, std::string> Loop::Impl::open() {
     if (!opened) return std::unexpected(opened.error());
     disk = std::move(*opened);
   }
+  if (config.audit) audit.emplace(*config.audit, report);
   if (auto listening = open_ports(); !listening) return listening;
   auto server = net::http::HttpServer::open(
       context, {config.http, config.http_limits, config.http_headers, config.http_files}, report);
@@ -365,6 +375,7 @@ void Loop::Impl::take_up(const world::Reloaded& reloaded) {
 }
 
 void Loop::Impl::use(const net::AgentTls& tls) {
+  config.tls = tls;
   streams->use(tls.rpc);
   http->use(tls.http);
 }

@@ -49,6 +49,7 @@ struct LoopConfig {
   /// the log's level and what new connections speak when its turn comes. The error, when it is not fit for use, is a
   /// line for the operator.
   std::function<std::expected<Reread, std::string>()> reload;
+  std::optional<LogFileConfig> audit{};
 };
 
 /// How many events may wait for the machine before its peers have to: nothing is read from streams and datagrams until

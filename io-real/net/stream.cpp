@@ -132,7 +132,7 @@ bool Stream::take_in_tls(std::string_view bytes) {
   if (!secured_ && tls_->is_open()) {
     secured_ = true;
     timer_.expires_at(std::chrono::steady_clock::time_point::max());
-    shop_->report(world::StreamSecured{id_, tls_->names(), tls_->problem()});
+    shop_->report(world::StreamSecured{id_, tls_->names(), tls_->problem(), tls_->chain()});
   }
   for (std::size_t at = 0; at < plain.size(); at += max_read_bytes)
     shop_->report(world::StreamReceived{id_, plain.substr(at, max_read_bytes)});

@@ -247,4 +247,18 @@ std::string TlsChannel::problem() const {
   return certificate_problem(::SSL_get_verify_result(wire_->ssl), server_name_);
 }
 
+std::string TlsChannel::chain() const {
+  const std::unique_ptr<BIO, decltype(&::BIO_free)> out(::BIO_new(::BIO_s_mem()), ::BIO_free);
+  const X509* const leaf = ::SSL_get0_peer_certificate(wire_->ssl);
+  if (leaf == nullptr) return {};
+  ::PEM_write_bio_X509(out.get(), leaf);
+  // Only the connecting side finds the leaf in this list.
+  const auto* const others = ::SSL_get_peer_cert_chain(wire_->ssl);
+  for (int i = accepts_ ? 0 : 1; i < sk_X509_num(others); ++i)
+    ::PEM_write_bio_X509(out.get(), sk_X509_value(others, i));
+  char* begin = nullptr;
+  const long size = BIO_get_mem_data(out.get(), &begin);
+  return {begin, static_cast<std::size_t>(size)};
+}
+
 }  // namespace io_real::net

@@ -35,6 +35,8 @@ class TlsChannel {
 
   /// Returns the common name and then the DNS names of the peer's certificate.
   std::vector<std::string> names() const;
+  /// Returns the peer's certificate and intermediates in PEM.
+  std::string chain() const;
   /// Returns Go's verification error for the peer's certificate, or "" if it is valid.
   std::string problem() const;
 

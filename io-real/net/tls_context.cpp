@@ -226,4 +226,20 @@ std::expected<TlsContext, std::string> client_context(const core::world::ClientT
   return context;
 }
 
+bool use_certificate(const TlsContext& context, const std::string& chain) {
+  BIO* const text = ::BIO_new_mem_buf(chain.data(), static_cast<int>(chain.size()));
+  X509* const leaf = ::PEM_read_bio_X509(text, nullptr, nullptr, nullptr);
+  auto* const others = sk_X509_new_null();
+  while (X509* const other = ::PEM_read_bio_X509(text, nullptr, nullptr, nullptr)) sk_X509_push(others, other);
+  EVP_PKEY* const key = ::EVP_PKEY_dup(::SSL_CTX_get0_privatekey(context.get()));
+  const bool is_used =
+      leaf != nullptr && key != nullptr && ::SSL_CTX_use_cert_and_key(context.get(), leaf, key, others, 1) == 1;
+  ::EVP_PKEY_free(key);
+  sk_X509_pop_free(others, ::X509_free);
+  ::X509_free(leaf);
+  ::BIO_free(text);
+  ::ERR_clear_error();
+  return is_used;
+}
+
 }  // namespace io_real::net

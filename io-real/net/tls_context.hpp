@@ -49,6 +49,10 @@ void trust_authorities(ssl_ctx_st* context, const std::string& pem);
 /// configured name is "*", which accepts any certificate signed by a trusted CA.
 std::string verified_name(const core::world::ClientTls& tls, const std::string& host);
 
+/// Replaces the certificate of a context for new connections. The chain is PEM, and for the same key. Returns false if
+/// OpenSSL refuses it. Call it on the thread that makes those connections.
+bool use_certificate(const TlsContext& context, const std::string& chain);
+
 /// The TLS contexts of the agent's HTTP and RPC ports. A port with a null context does not use TLS.
 struct AgentTls {
   TlsContext http;

@@ -14,6 +14,7 @@
 #include "simulator/drive/faults/director.hpp"
 #include "simulator/drive/workload/api_users.hpp"
 #include "simulator/drive/workload/dns_queries.hpp"
+#include "simulator/drive/workload/enrolments.hpp"
 #include "simulator/drive/workload/generated.hpp"
 #include "simulator/drive/workload/registers.hpp"
 #include "simulator/drive/workload/uptime.hpp"
@@ -108,6 +109,8 @@ class Run {
     if (scenario_.registers) registers_.emplace(cluster_, *scenario_.registers, choices_);
     if (scenario_.uptime) uptime_.emplace(cluster_, *scenario_.uptime, operator_, faults_, choices_);
     if (scenario_.api) api_users_.emplace(cluster_, *scenario_.api, faults_, story_, choices_);
+    if (scenario_.cluster.managed)
+      enrolments_.emplace(cluster_, *scenario_.cluster.managed, operator_, faults_, choices_);
     director_.emplace(Stage{cluster_, operator_, story_, scenario_, happenings_, expectations_, watch_.health(),
                             faults_, choices_, options.only});
     if (!scenario_.workload) return;
@@ -122,6 +125,8 @@ class Run {
     const auto began = std::chrono::steady_clock::now();
     Judging::take();
     watch_world(result);
+    if (enrolments_ && cluster_.regions().size() > 1)
+      result.error = scenario_.file + ": a managed cluster cannot federate";
     if (api_users_ && !api_users_->has_acls())
       result.error =
           scenario_.file +
@@ -276,6 +281,10 @@ class Run {
         result.violations.push_back({"UPTIME", world_.now(), *uptime_->failure()});
         return false;
       }
+      if (enrolments_ && enrolments_->failure()) {
+        result.violations.push_back({"MEMBERS", world_.now(), *enrolments_->failure()});
+        return false;
+      }
       if (expectations_.fallen()) {
         result.violations.push_back({"EXPECT", world_.now(), *expectations_.fallen()});
         return false;
@@ -326,6 +335,7 @@ class Run {
     if (api_users_) api_users_->end();
     if (registers_) registers_->end();
     if (uptime_) uptime_->end();
+    if (enrolments_) enrolments_->end();
     std::vector<bool> written(cluster_.regions().size());
     for (std::size_t region = 0; region < written.size(); ++region) write_something(region, written);
     const TrueTime rested = world_.now() + (scenario_.workload ? scenario_.workload->rest : core::Duration{});
@@ -394,6 +404,7 @@ class Run {
 
   std::vector<checkers::Violation> not_yet_well(const std::vector<bool>& written) {
     std::vector<checkers::Violation> out = watch_.at_end(written);
+    if (enrolments_) enrolments_->at_end(out);
     if (api_users_ && !api_users_->is_finished())
       out.push_back({"HEAL", world_.now(), "the final reads of the API users have not been answered"});
     if (registers_ && scenario_.converges)
@@ -432,6 +443,7 @@ class Run {
   DnsQueries dns_queries_{cluster_, choices_};
   std::optional<Director> director_;
   std::optional<ApiWorkload> api_users_;
+  std::optional<Enrolments> enrolments_;
   std::optional<Registers> registers_;
   std::optional<Uptime> uptime_;
   std::deque<GeneratedSteps> generated_;  // by region

@@ -129,6 +129,7 @@ struct ClusterPlan {
   std::string shape = "separate";  // or "combined", or "single"
   bool tls = false;
   bool acls = false;
+  std::optional<Duration> managed{};  // the lifetime of certificates
 
   /// What a node of this group is of; of no group: a spare.
   const std::string& region_of(const NodeGroup* group) const;

@@ -118,6 +118,13 @@ def disk_hang(cluster, victims):
 
 
 @contextlib.contextmanager
+def new_authority(cluster, victims):
+    """Replaces the CA of a managed cluster. The test's own requests keep trusting only the first one."""
+    victims[0].put("/v1/cluster/ca/rotate")
+    yield
+
+
+@contextlib.contextmanager
 def expired_certificate(cluster, victims):
     """Open connections outlive a certificate, so they are forgotten too. Scenarios do not have this fault."""
     def reload(expires_at):

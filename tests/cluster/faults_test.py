@@ -17,6 +17,7 @@ import skips  # noqa: E402
 import support  # noqa: E402
 from leaks import Leaks  # noqa: E402
 from logs import Logs  # noqa: E402
+from managed_cluster import ManagedCluster  # noqa: E402
 from secure_cluster import SecureCluster  # noqa: E402
 from tasks import Causes, Dispatches, Services  # noqa: E402
 from users import Ledger, Registers, working  # noqa: E402
@@ -54,13 +55,16 @@ KINDS = [
 BLACKOUT = Kind(faults.power_loss, 0, restarts=True, who=("servers",))  # only this shows whether servers sync
 
 
-def drawn(chance):
+def drawn(chance, is_managed):
     """Yields each kind once before any comes again."""
-    if RELEASE:
+    kinds = [kind for kind in KINDS if not is_managed or kind.fault is not faults.expired_certificate]
+    if is_managed:
+        yield Kind(faults.new_authority)
+    elif RELEASE:
         yield next(kind for kind in KINDS if kind.fault is faults.upgrade)
     while True:
         yield BLACKOUT
-        yield from chance.sample(KINDS, len(KINDS))
+        yield from chance.sample(kinds, len(kinds))
 
 
 class FaultsTest(hosts.HostsTest):
@@ -70,10 +74,14 @@ class FaultsTest(hosts.HostsTest):
     def test_separate(self):
         self.play("separate")
 
-    def play(self, shape):
+    def test_managed(self):
+        self.play("combined", is_managed=True)
+
+    def play(self, shape, is_managed=False):
         print(f"\nCLUSTER_SEED={SEED}", flush=True)
         chance, users_chance = random.Random(f"{shape} {SEED}"), random.Random(SEED)
-        self.cluster = cluster = SecureCluster(self, shape, RELEASE or support.NOMAD, records=True)
+        form, program = (ManagedCluster, support.NOMAD) if is_managed else (SecureCluster, RELEASE or support.NOMAD)
+        self.cluster = cluster = form(self, shape, program, records=True)
         # ThreadSanitizer's shadow memory is several times the agent's own.
         leaks = Leaks(cluster, judges_memory="TSAN_OPTIONS" not in os.environ)
         self.causes = Causes()
@@ -82,7 +90,7 @@ class FaultsTest(hosts.HostsTest):
         self.services.wait_for_counts()
         began = time.monotonic()
         with working([step for user in users for step in user.steps]) as check_users:
-            for kind in drawn(chance):
+            for kind in drawn(chance, is_managed):
                 if (share := (time.monotonic() - began) / SECONDS) > 1:
                     break
                 if kind.restarts and share > 2 / 3:

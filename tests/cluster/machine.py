@@ -67,7 +67,16 @@ class Machine(hosts.Host):
     def in_network(self, *command):
         return output_of("nsenter", f"--net=/run/netns/{self.name}", *command)
 
+    @property
+    def inside(self):
+        """The command that runs another on this machine."""
+        return ["nsenter", f"--target={self._init}", "--net", "--mount", "--pid"]
+
     def boot(self):
+        self.power_on()
+        return self.start()
+
+    def power_on(self):
         if self._power is not None:
             # The sockets of its last life must not send their last packets.
             ip(f"link delete {self.name}")
@@ -79,7 +88,6 @@ class Machine(hosts.Host):
             cwd=self.folder, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         assert self._power.stdout.readline() == "up\n", f"{self.name} cannot mount its disk"
         self._init = child_of(self._power)
-        return self.start()
 
     def cut_power(self):
         """Makes the machine silent, and discards what its disk has not synced. power_off() must follow."""
@@ -106,8 +114,7 @@ class Machine(hosts.Host):
         if self.recordings is not None:
             self.recordings.append(os.path.join(self.folder, f"start-{len(self.recordings) + 1}.rec"))
             self.flags = ["-record", self.recordings[-1]]
-        inside = ["nsenter", f"--target={self._init}", "--net", "--mount", "--pid"]
-        support.Agent.start(self, through=inside, program=self.program)
+        support.Agent.start(self, through=self.inside, program=self.program)
         self.pid = child_of(self.process)
         return self
 

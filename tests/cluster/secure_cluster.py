@@ -48,22 +48,25 @@ class SecureCluster:
         self.servers = [machine for machine in self.machines if machine.is_server]
         self.clients = [machine for machine in self.machines if machine.is_client]
         self.publish_addresses()
+        self._form(client_config)
+        self.wait_until_sound()
+
+    def _form(self, client_config):
         gossip_key = base64.b64encode(os.urandom(32)).decode()
         for machine in self.machines:
-            self._configure(machine, gossip_key, client_config)
+            self._configure(machine, client_config, f'bootstrap_expect = 3\n encrypt = "{gossip_key}"',
+                            certificates.tls_block(self.authority.ca, self.give_certificate(machine), production.TLS))
             machine.boot()
             eventually(lambda: machine.get("/v1/agent/self"), f"{machine.name} listens")
         token = eventually(lambda: self.servers[0].put("/v1/acl/bootstrap"), "ACLs are bootstrapped")["SecretID"]
         for machine in self.machines:
             machine.token = token
-        self.wait_until_sound()
 
-    def _configure(self, machine, gossip_key, client_config):
+    def _configure(self, machine, client_config, server_config="", config=""):
         join = f'server_join {{\n retry_join = {json.dumps([f"{server.name}.test" for server in self.servers])}\n}}'
-        config = certificates.tls_block(self.authority.ca, self.give_certificate(machine), production.TLS)
         config += "disable_update_check = true\nacl {\n enabled = true\n}\n"
         if machine.is_server:
-            config += f'server {{\n enabled = true\n bootstrap_expect = 3\n encrypt = "{gossip_key}"\n{join}\n}}\n'
+            config += f'server {{\n enabled = true\n {server_config}\n{join}\n}}\n'
         if machine.is_client:
             config += f"""
 client {{

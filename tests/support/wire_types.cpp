@@ -56,9 +56,9 @@ void add_model_job(std::vector<ValueType>& out) {
   add<RestartPolicy, ReschedulePolicy, MigrateStrategy, UpdateStrategy, EphemeralDisk, LogConfig, DispatchPayload,
       Artifact, ChangeScript, WaitConfig, Template, Vault, VolumeMountOptions, VolumeRequest, VolumeMount,
       ScalingPolicy, CsiPluginConfig, Action, Secret, TaskScheduleCron, TaskSchedule, Task, Consul, DisconnectStrategy,
-      TaskGroup, MultiregionStrategy, MultiregionRegion, Multiregion, PeriodicConfig, ParameterizedJobConfig, JobUiLink,
-      JobUiConfig, JobVersionTag, Job, TaskGroupSummary, JobChildrenSummary, JobSummary, PeriodicLaunch, JobSource,
-      ScalingEvent, JobScalingEvents>(out);
+      TaskGroup, MultiregionStrategy, MultiregionRegion, Multiregion, PeriodicConfig, ParameterizedJobConfig,
+      JobDependency, JobDependencies, JobGate, JobUiLink, JobUiConfig, JobVersionTag, Job, TaskGroupSummary,
+      JobChildrenSummary, JobSummary, PeriodicLaunch, JobSource, ScalingEvent, JobScalingEvents>(out);
 }
 void add_model_allocation(std::vector<ValueType>& out) {
   using namespace core::model;
@@ -70,7 +70,9 @@ void add_client(std::vector<ValueType>& out) {
   add<StoredTask, StoredNetwork, StoredTasks, StoredAlloc, StoredMetadata, StoredPluginDevices, StoredDevices>(out);
 }
 void add_model_node_pool(std::vector<ValueType>& out) {
-  add<core::model::NodePoolSchedulerConfig, core::model::NodePool>(out);
+  add<core::model::NodePoolSchedulerConfig, core::model::FifoQueue, core::model::TenantFairshare, core::model::QueueAge,
+      core::model::QueueJobSize, core::model::DynamicPriority, core::model::BatchQueueConfig, core::model::NodePool>(
+      out);
 }
 void add_model_acl(std::vector<ValueType>& out) {
   using namespace core::model;
@@ -106,7 +108,9 @@ void add_model_node(std::vector<ValueType>& out) {
 }
 void add_model_plan(std::vector<ValueType>& out) {
   using namespace core::model;
-  add<DesiredUpdates, AllocStop, Plan, PlanResult, RebalanceMove, Rebalance>(out);
+  add<DesiredUpdates, AllocStop, Plan, PlanResult, AnnouncedProblem, JobRun, RunHistory, Author, HistoryEntry,
+      RebalanceMove, Rebalance>(out);
+  add<CertificateAuthority, RevokedKey, ClusterTrust, ClusterMember, JoinToken>(out);
 }
 void add_state_command(std::vector<ValueType>& out) {
   using namespace core::state;
@@ -114,7 +118,8 @@ void add_state_command(std::vector<ValueType>& out) {
       UpdateEvals, JobName, DeleteEvals, ApplyPlanResult, UpdateAllocsFromClient, UpdateDesiredTransition,
       SetClusterMetadata, SetAutopilotConfig, RestoreSnapshot, UpdateDeployment, PromoteDeployment, SetJobStability,
       DrainNode, LaunchJob, SetSchedulerConfig, TagJobVersion, PutNodePool, DeleteNodePool, PutRows, DeleteRows,
-      BootstrapAcl, ChangeVariable, HoldJob, StartRebalance, MoveChange, UpdateRebalance, LogEntry, NewerEntry>(out);
+      SetClusterTrust, AddMember, RenewCertificates, RemoveMember, BootstrapAcl, ChangeVariable, HoldJob, GateChange,
+      ChangeGates, StartRebalance, MoveChange, UpdateRebalance, LogEntry, NewerEntry>(out);
 }
 void add_state_snapshot(std::vector<ValueType>& out) {
   using namespace core::state;
@@ -122,7 +127,8 @@ void add_state_snapshot(std::vector<ValueType>& out) {
       EmbeddedJob, AllocRecord, AutopilotRecord, RestorePartRecord, SnapshotLevel, PeriodicLaunchRecord,
       SchedulerConfigRecord, ScalingEventsRecord, NodePoolRecord, NamespaceRecord, AclPolicyRecord, AclRoleRecord,
       AclTokenRecord, OneTimeTokenRecord, AuthMethodRecord, BindingRuleRecord, VariableRecord, RootKeyRecord,
-      JobSourceRecord, RebalanceRecord, SnapshotEntry>(out);
+      JobSourceRecord, RebalanceRecord, JobGateRecord, HistoryEntryRecord, RunHistoryRecord, AnnouncedProblemRecord,
+      JoinTokenRecord, ClusterMemberRecord, ClusterTrustRecord, SnapshotEntry>(out);
 }
 void add_world_disk(std::vector<ValueType>& out) {
   using namespace core::world;

@@ -69,18 +69,22 @@ std::expected<Seed, std::string> make_seed(Call& call, const SeedOptions& option
   if (std::string why = refusal_of_region(imported->state, options.region); !why.empty())
     return std::unexpected(std::move(why));
 
+  Seed seed = seed_of(imported->state, options.rpc_address);
+  seed.notes = std::move(imported->notes);
+  return seed;
+}
+
+Seed seed_of(const core::state::State& state, const std::string& rpc_address) {
   std::random_device entropy;
   const std::uint64_t high = entropy();
   Seed seed;
   seed.server_id = core::Rng(high << 32U | entropy()).uuid();
-  seed.peers =
-      pretty(boost::json::array{Json(boost::json::object{{"id", seed.server_id}, {"address", options.rpc_address}})});
-  seed.notes = std::move(imported->notes);
+  seed.peers = pretty(boost::json::array{Json(boost::json::object{{"id", seed.server_id}, {"address", rpc_address}})});
   core::raft::SnapshotMeta meta;
-  meta.index = meta.configuration_index = {imported->state.index()};
+  meta.index = meta.configuration_index = {state.log_index()};
   meta.term = {1};
-  meta.configuration.servers.push_back({seed.server_id, options.rpc_address});
-  const auto snapshot = core::server::snapshot_of(imported->state, meta, seed_chunk_bytes);
+  meta.configuration.servers.push_back({seed.server_id, rpc_address});
+  const auto snapshot = core::server::snapshot_of(state, meta, seed_chunk_bytes);
   seed.snapshot_name = fmt::format("{:020}-{:020}.snapshot", meta.index.value, meta.term.value);
   seed.snapshot = core::storage::encode_header(*snapshot);
   for (const auto& chunk : snapshot->chunks) seed.snapshot += *chunk;

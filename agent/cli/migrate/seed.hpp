@@ -10,6 +10,7 @@
 
 #include "agent/cli/call.hpp"
 #include "core/migration/key_service.hpp"
+#include "core/state/state.hpp"
 
 namespace agent::cli::migrate {
 
@@ -31,6 +32,8 @@ struct Seed {
 
 /// Reads and converts the archive. Changes nothing.
 std::expected<Seed, std::string> make_seed(Call& call, const SeedOptions& options);
+Seed seed_of(const core::state::State& state, const std::string& rpc_address);
+
 /// Creates the server's folder in one step. Does nothing if the folder was seeded before, and fails if it has anything
 /// else in it.
 std::expected<void, std::string> write_seed(const Seed& seed, const std::string& server_dir);

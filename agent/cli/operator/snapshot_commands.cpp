@@ -98,6 +98,13 @@ std::expected<std::string, std::string> redacted_archive(const core::server::Arc
       key->state = core::model::RootKeyState::inactive;
       record->key = std::move(key);
     }
+    if (auto* const record = core::base::get_if<core::state::ClusterTrustRecord>(&entry.record);
+        record != nullptr && record->trust != nullptr) {
+      auto trust = std::make_shared<core::model::ClusterTrust>(*record->trust);
+      trust->gossip_key.clear();
+      for (core::model::CertificateAuthority& authority : trust->authorities) authority.key.clear();
+      record->trust = std::move(trust);
+    }
     const auto added = restore.add(entry.record);
     return added ? std::string() : added.error();
   });

@@ -45,6 +45,13 @@ struct ClientIntroduction {
 };
 BOOST_DESCRIBE_STRUCT(ClientIntroduction, (), (enforcement, default_identity_ttl, max_identity_ttl))
 
+struct BackupConfig {
+  std::optional<bool> enabled;  // default: in a managed cluster
+  Duration interval = 12h;
+  std::int32_t retain = 14;
+};
+BOOST_DESCRIBE_STRUCT(BackupConfig, (), (enabled, interval, retain))
+
 struct ServerConfig {
   bool enabled = false;
   std::string authoritative_region;
@@ -99,6 +106,7 @@ struct ServerConfig {
   SchedulerDefaults default_scheduler_config;
   PlanRejectionTracker plan_rejection_tracker;
   ClientIntroduction client_introduction;
+  BackupConfig backup{};
 
   Duration longest_failover_ttl() const { return failover_heartbeat_ttl == Duration{} ? 5min : failover_heartbeat_ttl; }
 };
@@ -114,6 +122,6 @@ BOOST_DESCRIBE_STRUCT(ServerConfig, (),
                        server_join, enable_event_broker, event_buffer_size, job_default_priority, job_max_priority,
                        job_max_count, job_max_source_size, job_tracked_versions, deploy_query_rate_limit,
                        non_voting_server, redundancy_zone, upgrade_version, license_path, default_scheduler_config,
-                       plan_rejection_tracker, client_introduction))
+                       plan_rejection_tracker, client_introduction, backup))
 
 }  // namespace agent::config

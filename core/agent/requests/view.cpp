@@ -216,6 +216,7 @@ class Views::View final : public api::View {
     return server_->make_root_key(std::move(key_id), now);
   }
   std::string new_secret(std::string public_id) const override { return server_->new_secret(public_id); }
+  std::string gossip_key() const override { return server_->gossip()->primary_key(); }
   std::string issuer() const override { return config_.server ? config_.server->keyring.issuer : ""; }
   std::pair<Duration, Duration> introduction_ttls() const override {
     const server::IntroductionConfig config =

@@ -64,6 +64,10 @@ void Regions::on(Turn& turn, const Routed<api::ToRegion>& routed) {
   ApiRequest& request = routed.request;
   const std::string& region = routed.what.region;
   request.region = region;
+  if (!config_.credentials.empty())
+    return replies_.fail(
+        turn, request.caller, 400,
+        fmt::format("this managed cluster is region \"{}\", and cannot federate with others", config_.region));
   if (!server_) {
     const auto to = known_servers_.at(0);
     if (!to || request.hops >= max_hops) return replies_.fail(turn, request.caller, 500, "No known servers");

@@ -13,9 +13,10 @@ constexpr std::size_t address_room = sizeof " at 255.255.255.255:65535";
 
 }  // namespace
 
-Rpc::Rpc(const Config& config, Calls& calls)
+Rpc::Rpc(const Config& config, Calls& calls, Admissions* admissions)
     : table_(calls),
       calls_(calls),
+      admissions_(admissions),
       transport_({.hello = {.region = config.region, .name = config.node_name, .takes_pieces = true},
                   .tls = config.rpc_tls,
                   .handshake_timeout = config.rpc_handshake_timeout,
@@ -84,7 +85,23 @@ void Rpc::on(Turn& turn, const world::StreamAccepted& event) {
 void Rpc::on(Turn& turn, const world::StreamConnected& event) { at(turn).connected(event.stream, turn.out); }
 
 void Rpc::on(Turn& turn, const world::StreamSecured& event) {
-  transport_.secured(turn.now, event, outputs_.back_end(), turn.out);
+  if (!transport_.is_open(event.stream)) return;
+  transport_.secured(turn.now, admissions_ != nullptr ? admissions_->judge(event) : event, outputs_.back_end(),
+                     turn.out);
+}
+
+bool Rpc::settle(Turn& turn) {
+  if (admissions_ == nullptr || !admissions_->own()) return false;
+  for (const world::StreamSecured& refusal : admissions_->review())
+    transport_.secured(turn.now, refusal, outputs_.back_end(), turn.out);
+  return has_output();
+}
+
+Transport::Output Rpc::take_output() {
+  Transport::Output output = outputs_.take();
+  if (const auto* const lost = base::get_if<Transport::Lost>(&output); lost != nullptr && admissions_ != nullptr)
+    admissions_->forget(lost->connection);
+  return output;
 }
 
 void Rpc::on(Turn& turn, const world::StreamReceived& event) {

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "core/agent/agent.hpp"
+#include "core/agent/rpc/admissions.hpp"
 #include "core/agent/rpc/transport.hpp"
 #include "core/agent/turn.hpp"
 #include "core/base/queue.hpp"
@@ -35,7 +36,8 @@ class Rpc {
   };
   using Then = std::function<void(Turn&, RpcAnswer&)>;
 
-  Rpc(const Config& config, Calls& calls);
+  Rpc(const Config& config, Calls& calls, Admissions* admissions = nullptr);
+  Rpc(const Config& config, Calls& calls, Admissions& admissions) : Rpc(config, calls, &admissions) {}
 
   wire::rpc::CallId call(Turn& turn, const Address& to, Question question, Then then);
   /// Calls the peer over an inbound connection, which must be open.
@@ -58,13 +60,13 @@ class Rpc {
     if (transport_.has_own_messages()) transport_.deliver_own(outputs_.back_end());
   }
   bool has_output() const { return !outputs_.empty(); }
-  Transport::Output take_output() { return outputs_.take(); }
+  Transport::Output take_output();
   /// Passes a dequeued reply to its call's continuation.
   void deliver(Turn& turn, RpcAnswer&& answer);
 
   using Hooks =
-      parts::Hooks<parts::Timer, parts::Metrics, world::StreamAccepted, world::StreamConnected, world::StreamSecured,
-                   world::StreamReceived, world::StreamClosed, world::Reloaded, NodeIdChanged>;
+      parts::Hooks<parts::Timer, parts::Settle, parts::Metrics, world::StreamAccepted, world::StreamConnected,
+                   world::StreamSecured, world::StreamReceived, world::StreamClosed, world::Reloaded, NodeIdChanged>;
   // These handlers ignore gossip streams.
   void on(Turn& turn, const world::StreamAccepted& event);
   void on(Turn& turn, const world::StreamConnected& event);
@@ -73,6 +75,8 @@ class Rpc {
   void on(Turn& turn, const world::StreamClosed& event);
   void on(Turn& turn, const world::Reloaded& event);
   void on(Turn& turn, const NodeIdChanged& event);
+  /// Closes the connections of machines that were removed from a managed cluster.
+  bool settle(Turn& turn);
   void wake(Turn& turn);
   Instant deadline() const { return transport_.deadline(); }
   void add_metrics(Now now, std::vector<base::Metric>& out) const;
@@ -90,6 +94,7 @@ class Rpc {
 
   Calls& table_;
   Calls::Owner calls_;
+  Admissions* admissions_;
   Transport transport_;
   world::StreamId next_stream_{4};  // RPC uses multiples of four; gossip uses the other even IDs
   std::map<wire::rpc::CallId, Open> open_;

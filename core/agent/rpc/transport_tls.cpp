@@ -48,7 +48,7 @@ bool Transport::secured(Now now, const world::StreamSecured& what, std::vector<O
     if (!connection.accepted) refused_by_.refused(now, connection.peer, why);
     // Send the peer only the reason for the rejection, so that the peer can log it.
     effects.push_back(
-        world::SendStream{what.stream, (connection.accepted ? "" : std::string(1, wire::rpc::protocol_byte)) +
+        world::SendStream{what.stream, (connection.ready ? "" : std::string(1, wire::rpc::protocol_byte)) +
                                            encode_frame(Envelope{{}, true, Failure{why, FailureCode::refused}})});
     refuse(now, what.stream, why, out, effects);
     return true;

@@ -42,12 +42,7 @@ bool is_for(const model::JobAcl& whom, const acl::Workload& workload) {
 }
 
 Holder holder_of_workload(const state::State& state, const keyring::Workload& shown) {
-  Holder out{nullptr, acl::Workload{shown.namespace_, shown.job_id, shown.alloc->task_group, shown.task}, {}};
-  state.rows<state::AclPolicies>("", [&](const auto& policy) {
-    if (policy->job_acl && is_for(*policy->job_acl, *out.workload)) out.policies.push_back(policy);
-    return true;
-  });
-  return out;
+  return holder_of_task(state, {shown.namespace_, shown.job_id, shown.alloc->task_group, shown.task});
 }
 
 }  // namespace
@@ -72,6 +67,15 @@ std::expected<Holder, std::string> holder_of(const state::State& state, std::str
   if (token->is_expired(now)) return std::unexpected("ACL token expired");
   auto policies = policies_of(state, *token);
   return Holder{std::move(token), {}, std::move(policies)};
+}
+
+Holder holder_of_task(const state::State& state, acl::Workload task) {
+  Holder out{nullptr, std::move(task), {}};
+  state.rows<state::AclPolicies>("", [&](const auto& policy) {
+    if (policy->job_acl && is_for(*policy->job_acl, *out.workload)) out.policies.push_back(policy);
+    return true;
+  });
+  return out;
 }
 
 bool is_unknown_token(const state::State& state, std::string_view secret) {

@@ -32,6 +32,8 @@ struct Holder {
 };
 /// Resolves a secret. An empty secret gets the "anonymous" policy. Errors use Nomad's text.
 std::expected<Holder, std::string> holder_of(const state::State& state, std::string_view secret, WallTime now);
+/// Returns the policies that apply to a task.
+Holder holder_of_task(const state::State& state, acl::Workload task);
 /// Whether the secret looks like an ACL token but is not in the state.
 bool is_unknown_token(const state::State& state, std::string_view secret);
 

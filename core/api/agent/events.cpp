@@ -65,7 +65,11 @@ Told about(const server::OfferedService& service) {
 Told about(const state::ServingChange& change) {
   return {"Serving", change.alloc->id, change.alloc->namespace_, {change.alloc->job_id}};
 }
+Told about(const model::AnnouncedProblem& problem) {
+  return {"Problem", problem.id, problem.namespace_, {problem.job_id.empty() ? problem.machine : problem.job_id}};
+}
 
+json::value shown(const model::AnnouncedProblem& problem) { return describe::to_json(problem); }
 json::value shown(const state::ServingChange& change) {
   const model::Allocation& alloc = *change.alloc;
   return json::object{{"AllocID", alloc.id},

@@ -11,6 +11,7 @@
 #include "core/parts/parts.hpp"
 #include "core/raft/event.hpp"
 #include "core/server/archive/restoring.hpp"
+#include "core/server/leader/certificates.hpp"
 #include "core/server/leader/collection.hpp"
 #include "core/server/leader/csi_claims.hpp"
 #include "core/server/leader/deployments.hpp"
@@ -108,7 +109,7 @@ class DutyList {
 };
 
 class Leadership : public DutyList<Restoring, Nodes, UnresponsiveNodes, PeerSet, Drains, HandoverWatch, Deployments,
-                                   Launches, Collection, Keyring, VariableLocks, Replication, CsiClaims,
+                                   Launches, Collection, Keyring, Certificates, VariableLocks, Replication, CsiClaims,
                                    RollingRestarts, Rebalancing, Scheduling, MissedEvaluations> {
  public:
   using DutyList::DutyList;

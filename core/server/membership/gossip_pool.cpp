@@ -1,4 +1,5 @@
 #include "core/server/membership/gossip_pool.hpp"
+#include "core/trust/authority.hpp"
 
 #include <utility>
 
@@ -63,6 +64,20 @@ void GossipPool::on(Turn& turn, const JoinRequested& join) {
 
 void GossipPool::on(Turn& turn, const KeysRequested& keys) {
   run(turn, gossip::KeysRequested{{keys.tag.value}, keys.operation, keys.key, keys.relay_factor});
+}
+
+void GossipPool::on(Turn& turn, const SettingsChanged& settings) {
+  for (const auto& [key, value] : settings.tags)
+    if (is_open()) set_tag(turn, key, value);
+}
+
+// A server that was removed from a managed cluster has not failed when it stops.
+void GossipPool::on(Turn& turn, const MembersChanged&) {
+  if (!replica_.raft().is_leader()) return;
+  for (const auto& [id, member] : membership_->region_servers())
+    if (member.status == gossip::MemberStatus::failed && !replica_.peers().contains(id) &&
+        trust::is_excluded(replica_->state(), member.name))
+      return on(turn, ForceLeaveRequested{member.name, true});
 }
 
 void GossipPool::on(Turn& turn, const ForceLeaveRequested& leave) {

@@ -35,9 +35,10 @@ class GossipPool {
   /// Returns the ID of a Raft peer that gossip has pruned or reaped, if there is one.
   std::optional<std::string> next_reaped();
 
-  using Hooks = parts::Hooks<parts::Timer, Started, world::DatagramReceived, world::StreamAccepted,
-                             world::StreamConnected, world::StreamReceived, world::StreamClosed, JoinRequested,
-                             KeysRequested, ForceLeaveRequested, Consensus::ConfigurationChanged>;
+  using Hooks =
+      parts::Hooks<parts::Timer, Started, world::DatagramReceived, world::StreamAccepted, world::StreamConnected,
+                   world::StreamReceived, world::StreamClosed, JoinRequested, KeysRequested, ForceLeaveRequested,
+                   MembersChanged, SettingsChanged, Consensus::ConfigurationChanged>;
   void on(Turn& turn, const Started&);
   void on(Turn& turn, const world::DatagramReceived& received);
   void on(Turn& turn, const world::StreamAccepted& accepted);
@@ -46,6 +47,8 @@ class GossipPool {
   void on(Turn& turn, const world::StreamClosed& closed);
   void on(Turn& turn, const JoinRequested& join);
   void on(Turn& turn, const KeysRequested& keys);
+  void on(Turn& turn, const SettingsChanged& settings);
+  void on(Turn& turn, const MembersChanged&);
   void on(Turn& turn, const ForceLeaveRequested& leave);
   void on(Turn& turn, const Consensus::ConfigurationChanged&);
   void wake(Turn& turn);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/server/leader/leader_role.hpp"
+#include "core/trust/authority.hpp"
 
 namespace core::server {
 namespace {
@@ -83,6 +84,17 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
   for (const auto& [id, member] : pool_->region_servers()) {
     const raft::Server* const peer = peers.find(id);
     const bool present = peer != nullptr;
+    if (trust::is_excluded(leader_.state(), member.name)) {
+      // The server may still be needed, if another has failed since it was told to leave.
+      const auto answers = [&](const raft::Server& other) {
+        return &other != peer && peers.is_voter(other.id) &&
+               (other.id == replica_.id() || replica_.hears(now, other.id));
+      };
+      const std::size_t others = peers.voters() - (peers.is_voter(id) ? 1 : 0);
+      if (present && id != replica_.id() && std::cmp_greater(2 * std::ranges::count_if(peers.servers, answers), others))
+        return raft::RemoveServer{id};
+      continue;
+    }
     // This server's own address is checked too, because a lone server whose address changed has no peer to correct it.
     const bool stranger = leader_.cluster().is_stranger(member);
     const bool wrong = present ? peer->address != member.rpc.text() : id != replica_.id();

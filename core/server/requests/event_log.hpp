@@ -37,8 +37,8 @@ struct Change {
                            state::Ref<model::NodePool>, state::Ref<model::AclPolicy>, state::Ref<model::AclToken>,
                            state::Ref<model::AclRole>, state::Ref<model::AuthMethod>, state::Ref<model::BindingRule>,
                            state::Ref<model::Variable>, state::Ref<model::DynamicHostVolume>,
-                           state::Ref<VolumeOfPlugin>, state::Ref<state::CsiPlugin>, state::Ref<state::ServingChange>> {
-  };
+                           state::Ref<VolumeOfPlugin>, state::Ref<state::CsiPlugin>, state::Ref<state::ServingChange>,
+                           state::Ref<model::AnnouncedProblem>> {};
   base::Variant<RowKinds, base::Copies::yes> row;
   bool deleted = false;     // if set, the row has its value from before the deletion
   std::string_view type{};  // overrides the command's event type

@@ -1,4 +1,5 @@
 #include "core/server/start/cluster_identity.hpp"
+#include "core/trust/authority.hpp"
 
 #include <algorithm>
 
@@ -29,7 +30,9 @@ std::vector<std::string> ClusterIdentity::server_addresses() const {
   std::vector<std::string> out;
   if (!pool_.is_open()) return out;
   for (const auto& [id, server] : pool_->region_servers())
-    if (server.alive() && !is_stranger(server)) out.push_back(server.rpc.text());
+    if (server.alive() && !is_stranger(server) &&
+        !(replica_.has_raft() && replica_.raft().is_leader() && trust::is_excluded(replica_->state(), server.name)))
+      out.push_back(server.rpc.text());
   return out;
 }
 

@@ -173,7 +173,7 @@ void Connection::announce() {
   shop_->waiting.emplace(*request_, shared_from_this());
   set_timer();
   shop_->report(world::ApiRequested{*request_, std::move(head.method), std::move(head.target), std::move(head.headers),
-                                    "", peer_.is_task, true});
+                                    "", peer_.is_task, true, peer_.is_task ? "" : peer_.address.text()});
 }
 
 void Connection::take_admission(world::ApiAnswered answer) {
@@ -223,6 +223,7 @@ void Connection::ask(HttpRequest request) {
                             std::move(request.headers),
                             std::move(request.body),
                             peer_.is_task};
+  if (!peer_.is_task) asked.remote_address = peer_.address.text();
   if (!has_handshake) return shop_->report(std::move(asked));
   boost::asio::post(socket_.get_executor(), [self = shared_from_this(), later = std::move(asked)]() mutable {
     if (!self->over_ && self->request_) self->become_websocket(std::move(later));

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "simulator/rules/cluster/audited.hpp"
 #include "simulator/rules/cluster/diagnosis.hpp"
 #include "simulator/rules/cluster/ending.hpp"
 #include "simulator/rules/cluster/metadata_use.hpp"
@@ -216,6 +217,10 @@ constexpr RuleRow cluster_rows[] = {
     {"NETWORK", "Isolated networks are complete, and removed with their allocation."},
     {"TOKEN", "At the end, running tasks have valid Vault tokens."},
     // Reported by workloads and by the run
+    {"AUDIT", "With an enforced audit log, each write has a record that survives a power loss, and none has a token.",
+     Scope::region, [](RuleSetup& setup) { return make_audited(*setup.cluster); }},
+    {"MEMBERS",
+     "In a managed cluster, no spent token or revoked key gets in, and all other machines get valid certificates."},
     {"LIN", "Reads and writes are linearizable."},
     {"UPTIME", "While one machine is broken, writes succeed and services run in time. No cut download looks complete."},
     {"READS", "Default API reads are linearizable, and return what was written."},

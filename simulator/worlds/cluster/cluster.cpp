@@ -166,6 +166,7 @@ core::agent::Config Cluster::config_of(NodeId node) const {
         if (other != plan.ip) out.retry_join.push_back(other);
     }
   }
+  if (adjust_config) adjust_config(node, out);
   return out;
 }
 

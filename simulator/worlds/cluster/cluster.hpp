@@ -76,7 +76,12 @@ class Cluster {
 
   /// Leaves for ever unless it is started again.
   void note_left(NodeId node) { left_[node] = true; }
-  void note_started(NodeId node) { left_[node] = false; }
+  void note_started(NodeId node) { left_[node] = removed_.contains(node); }
+  /// Leaves a managed cluster for ever, even if it is started again.
+  void note_removed(NodeId node) {
+    removed_.insert(node);
+    note_left(node);
+  }
   bool has_left(NodeId node) const { return left_[node]; }
   /// A generated step has emptied the node's disk.
   void note_replaced(NodeId node) { replaced_.insert(node); }
@@ -87,6 +92,9 @@ class Cluster {
   bool in_core(NodeId node) const { return core_.empty() || core_[node]; }
   /// Up, a member, and one of those of which it is asked that they are well.
   bool counts(NodeId node) const { return world_.is_up(node) && !has_left(node) && in_core(node); }
+
+  /// Changes the configuration of an agent that is about to start.
+  std::function<void(NodeId, core::agent::Config&)> adjust_config;
 
  private:
   core::agent::Config config_of(NodeId node) const;
@@ -114,6 +122,7 @@ class Cluster {
   std::map<std::string, NodeId, std::less<>> by_name_;
   std::vector<bool> left_;
   std::set<NodeId> replaced_;
+  std::set<NodeId> removed_;
   std::vector<bool> core_;  // by node; empty: all
 };
 

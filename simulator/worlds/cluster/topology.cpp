@@ -161,7 +161,8 @@ class Drawer {
     auto config = std::make_shared<agent::config::AgentConfig>(effective_config(server, parts));
     config->region = plan_.name_of(plan_.region_of(group));
     config->datacenter = group == nullptr || group->datacenter.empty() ? plan_.datacenter : group->datacenter;
-    if (plan_.tls) config->tls.rpc = config->tls.verify_server_hostname = true;
+    config->managed = plan_.managed.has_value();
+    if (plan_.tls || plan_.managed) config->tls.rpc = config->tls.verify_server_hostname = true;
     if (plan_.acls) {
       config->acl.enabled = true;
       if (config->acl.replication_token.empty()) config->acl.replication_token = "6f1a1c4e-0000-4000-8000-7a1f00000001";

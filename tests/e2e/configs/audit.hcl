@@ -1,5 +1,4 @@
-# refused This agent does not support audit logging
-# unlike Nomad, whose community edition ignores the block
+# shows Audit/Enabled = true
 data_dir = "/srv/nomad"
 
 server {

@@ -1,4 +1,4 @@
-# warns server.license_path server.redundancy_zone audit reporting sentinel
+# warns server.license_path server.redundancy_zone reporting sentinel
 data_dir = "/srv/nomad"
 
 server {

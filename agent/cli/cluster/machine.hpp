@@ -1,0 +1,59 @@
+// This machine's files in a managed cluster. Every step can be repeated after a crash.
+#pragma once
+
+#include "agent/cli/cluster/host.hpp"
+#include "agent/config/config.hpp"
+#include "core/trust/credentials.hpp"
+
+namespace agent::cli::cluster {
+
+class Machine {
+ public:
+  /// Declares -config-dir, and with `sets_up` the options of a new member.
+  Machine(Call& call, bool sets_up);
+
+  /// Reads the configuration and the credentials. Call it first.
+  Done read();
+  const config::AgentConfig& config() const { return config_; }
+  /// Empty until the machine has joined.
+  const std::optional<core::trust::Credentials>& credentials() const { return credentials_; }
+  std::string path(const std::string& file) const { return config_.data_dir + '/' + core::trust::folder + '/' + file; }
+  std::string server_dir() const { return config_.data_dir + "/server"; }
+
+  /// Fails if an agent runs here, or has left a server's state.
+  Done require_unused() const;
+  /// Creates the machine's key if it has none, and returns its join request. `peer` is a server.
+  std::expected<boost::json::object, std::string> request(bool is_server, const std::string& secret,
+                                                          const std::optional<core::Address>& peer);
+  /// Creates or replaces a file in the `cluster` folder.
+  Done write(const std::string& file, const std::string& bytes) const;
+  /// Only a server has the last two. Requires request().
+  Done store(const core::trust::Credentials& credentials, const std::string& gossip_key, const std::string& token);
+  /// Writes the configuration unless it exists, starts the agent and waits until it is in the cluster. Returns false
+  /// if the operator has to start it. Requires request().
+  std::expected<bool, std::string> start();
+  /// Asks this machine's agent, with the token of its CLI.
+  Api api();
+  Done stop() const;
+  /// Stops the agent and deletes the key, the server's state, the configuration and the CLI's connection.
+  Done reset();
+
+ private:
+  Done write_config();
+  std::string config_file() const { return config_dir_ + "/zz-cluster.hcl"; }
+  std::string address_at(std::int64_t port) const;
+  std::string connection_name() const { return "cluster-" + credentials_->key_id.substr(0, 6); }
+
+  Call& call_;
+  std::string config_dir_ = "/etc/nomad.d";
+  std::string name_;
+  std::string ip_;
+  bool no_start_ = false;
+  config::AgentConfig config_;
+  std::optional<core::trust::Credentials> credentials_;
+};
+
+/// Prints the error, if any, and returns the exit code.
+inline int exit_code(Call& call, const Done& done) { return done ? 0 : call.fail("Error: " + done.error()); }
+
+}  // namespace agent::cli::cluster

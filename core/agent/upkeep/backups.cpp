@@ -1,0 +1,170 @@
+#include "core/agent/upkeep/backups.hpp"
+
+#include <fmt/format.h>
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+#include "core/agent/world_calls.hpp"
+#include "core/describe/json.hpp"
+#include "core/describe/text.hpp"
+#include "core/server/archive/archive.hpp"
+#include "core/server/consensus/snapshots.hpp"
+#include "core/server/world_effects.hpp"
+
+namespace core::agent {
+namespace {
+
+constexpr const char* backup_list_folder = "backups/.list";
+constexpr const char* new_backup_folder = "backups/.new";
+constexpr const char* new_backup_file = "backups/.new/archive";
+// The Raft log shares the disk's queue, and waits for one such write at most.
+constexpr std::size_t backup_write_bytes = 1 << 20;
+constexpr Duration longest_backup = 10min;
+
+class VerifyBackup final : public world::Work {
+ public:
+  explicit VerifyBackup(std::string bytes) : bytes_(std::move(bytes)) {}
+  void run() override {
+    const auto archive = server::open_archive(bytes_);
+    const auto read =
+        archive ? server::for_each_record(archive->snapshot, [](const auto&, std::size_t) { return std::string(); })
+                : std::unexpected(archive.error());
+    if (!read) error_ = read.error();
+  }
+  const std::string& error() const { return error_; }
+
+ private:
+  std::string bytes_;
+  std::string error_;
+};
+
+}  // namespace
+
+void Backups::on(Turn& turn, const Started& /*started*/) {
+  if (config_.backups && server_) look_at_ = turn.now.instant + 1s;
+}
+
+void Backups::on(Turn& turn, const RowsChanged& /*changed*/) {
+  if (list_ && overdue_.empty() && list_->trust_index != trust_index())
+    look_at_ = std::min(look_at_, turn.now.instant + 1s);
+}
+
+// A time in the future was taken from a wrong clock.
+bool Backups::is_due(WallTime now) const {
+  return !list_->scheduled_at.is_set() || std::chrono::abs(now - list_->scheduled_at) >= config_.backups->interval;
+}
+
+void Backups::wake(Turn& turn) {
+  if (turn.now.instant < look_at_) return;
+  look_at_ = turn.now.instant + 1s;
+  if (calls_.has_open() && turn.now.instant - began_at_ > longest_backup) report(turn, "it does not finish");
+  if (calls_.has_open() || !server_->has_caught_up()) return;
+  began_at_ = turn.now.instant;
+  if (!list_) return read_list(turn);
+  if (is_due(turn.now.wall) || list_->trust_index != trust_index()) return save(turn);
+  look_at_ =
+      turn.now.instant + std::min<Duration>(list_->scheduled_at + config_.backups->interval - turn.now.wall, 1min);
+}
+
+void Backups::read_list(Turn& turn) {
+  ask(turn, calls_, world::ReadDirectory{{}, backup_list_folder}, no_limit,
+      [this](Turn& later, const world::DirectoryRead& read) {
+        if (!read.error.empty()) return fail(later, read.error);
+        // Without a readable list, the existing backups are never deleted.
+        boost::system::error_code ignored;
+        list_ = describe::from_json<BackupList>(
+                    boost::json::parse(read.files.empty() ? "{}" : read.files.front().bytes, ignored))
+                    .value_or(BackupList{});
+        look_at_ = later.now.instant;
+      });
+}
+
+void Backups::save(Turn& turn) {
+  archive_trust_index_ = trust_index();
+  server_.ask<server::SnapshotSaved>(
+      turn, calls_, parts::Wait::without_limit("a backup"), server::SnapshotRequested{},
+      [this](Turn& later, OrRefused<server::SnapshotSaved>& saved) {
+        if (!saved) return fail(later, saved.error().error);
+        archive_ = std::move(saved->archive);
+        write(later,
+              {world::MakeDirectory{new_backup_folder}, world::MakeDirectory{backup_list_folder},
+               world::SyncDirectory{""}, world::Remove{new_backup_file}},
+              [this](Turn& next) { write_from(next, 0); });
+      });
+}
+
+void Backups::write_from(Turn& turn, std::size_t offset) {
+  if (offset >= archive_.size()) return verify(turn);
+  write(turn,
+        {world::WriteAt{new_backup_file, offset, archive_.substr(offset, backup_write_bytes)},
+         world::Sync{new_backup_file}},
+        [this, offset](Turn& later) { write_from(later, offset + backup_write_bytes); });
+}
+
+void Backups::verify(Turn& turn) {
+  std::string().swap(archive_);
+  ask(turn, calls_, world::ReadDirectory{{}, new_backup_folder}, no_limit,
+      [this](Turn& later, world::DirectoryRead& read) {
+        if (!read.error.empty()) return fail(later, read.error);
+        const auto work =
+            std::make_shared<VerifyBackup>(read.files.empty() ? std::string() : std::move(read.files.front().bytes));
+        ask(later, calls_, world::Compute{{}, "verify a backup", work}, no_limit,
+            [this, work](Turn& next, const world::Computed&) {
+              work->error().empty() ? publish(next) : fail(next, work->error() + ": the file is damaged");
+            });
+      });
+}
+
+void Backups::publish(Turn& turn) {
+  std::string time = describe::wall_time_text(turn.now.wall).substr(0, sizeof "2006-01-02T15:04:05" - 1);
+  std::erase(time, ':');
+  const std::string name = fmt::format("nomad-{}Z.snap", time);
+  BackupList next = *list_;
+  next.trust_index = archive_trust_index_;
+  std::vector<std::string> old{std::exchange(next.extra, name)};
+  if (is_due(turn.now.wall)) {
+    next.scheduled.push_back(std::exchange(next.extra, ""));
+    next.scheduled_at = turn.now.wall;
+  }
+  for (; next.scheduled.size() > config_.backups->retain; next.scheduled.erase(next.scheduled.begin()))
+    old.push_back(next.scheduled.front());
+  std::vector<world::DiskOp> ops{world::Rename{new_backup_file, "backups/" + name}, world::SyncDirectory{"backups"}};
+  server::replace_file(ops, backup_list_folder, "list.json", boost::json::serialize(describe::to_json(next)));
+  for (const std::string& file : old)
+    if (file.ends_with(".snap") && file != name && std::ranges::count(next.scheduled, file) == 0)
+      ops.emplace_back(world::Remove{"backups/" + file});
+  write(turn, std::move(ops), [this, next, name](Turn& later) {
+    list_ = next;
+    later.log(world::LogLevel::info, "agent", "saved a backup", {{"file", "backups/" + name}});
+    report(later, "");
+  });
+}
+
+void Backups::write(Turn& turn, std::vector<world::DiskOp> ops, std::function<void(Turn&)> then) {
+  ask(turn, calls_, world::DiskBatch{{}, std::move(ops)}, no_limit,
+      [this, then = std::move(then)](Turn& later, const world::DiskBatchDone& done) {
+        done.error.empty() ? then(later) : fail(later, done.error);
+      });
+}
+
+void Backups::fail(Turn& turn, const std::string& error) {
+  constexpr std::size_t max_reason_bytes = 60;  // all gossip tags share 512
+  std::string().swap(archive_);
+  turn.log(world::LogLevel::error, "agent", "failed to save a backup", {{"error", error}});
+  report(turn, error.substr(error.contains(": ") ? error.rfind(": ") + 2 : 0, max_reason_bytes));
+  look_at_ = turn.now.instant + std::min<Duration>(config_.backups->interval, 5min);
+  ask(turn, calls_, world::DiskBatch{{}, {world::Remove{new_backup_file}}}, no_limit,
+      [](Turn&, const world::DiskBatchDone&) {});
+}
+
+void Backups::report(Turn& turn, const std::string& reason) {
+  if (std::exchange(overdue_, reason) != reason)
+    server_.feed(turn, server::SettingsChanged{.tags = {{"backup_overdue", reason}}});
+}
+
+void Backups::add_metrics(Now now, std::vector<base::Metric>& out) const {
+  if (list_ && list_->scheduled_at.is_set())
+    out.push_back(base::Metric::gauge_of("agent.backup.age_seconds",
+                                         std::chrono::duration<double>(now.wall - list_->scheduled_at).count()));
+}
+
+}  // namespace core::agent

@@ -1,0 +1,54 @@
+// Saves this server's state to `backups` in its data directory, on a schedule. A managed cluster also saves one when
+// its servers, revocations or CAs change, so that the newest backup has them.
+//
+// Invariant: a file gets its name only after it was synced, read back and decoded. Old files are deleted after that.
+#pragma once
+
+#include "core/agent/halves/server_half.hpp"
+
+namespace core::agent {
+
+/// What has been saved. It is stored, because listing a folder would read every file in it.
+struct BackupList {
+  std::vector<std::string> scheduled;  // file names, oldest first
+  std::string extra;                   // the latest unscheduled one, if it is the newest of all
+  WallTime scheduled_at;
+  std::uint64_t trust_index = 0;
+};
+BOOST_DESCRIBE_STRUCT(BackupList, (), (scheduled, extra, scheduled_at, trust_index))
+
+class Backups {
+ public:
+  Backups(const Config& config, Calls& calls, ServerHalf& server) : config_(config), calls_(calls), server_(server) {}
+
+  using Hooks = parts::Hooks<parts::Timer, parts::Metrics, Started, RowsChanged>;
+  void on(Turn& turn, const Started& /*started*/);
+  void on(Turn& turn, const RowsChanged& /*changed*/);
+  void wake(Turn& turn);
+  Instant deadline() const { return look_at_; }
+  void add_metrics(Now now, std::vector<base::Metric>& out) const;
+
+ private:
+  std::uint64_t trust_index() const { return server_->state().table_index(state::Table::cluster_trust); }
+  bool is_due(WallTime now) const;
+  void read_list(Turn& turn);
+  void save(Turn& turn);
+  void write_from(Turn& turn, std::size_t offset);
+  void verify(Turn& turn);
+  void publish(Turn& turn);
+  void write(Turn& turn, std::vector<world::DiskOp> ops, std::function<void(Turn&)> then);
+  void fail(Turn& turn, const std::string& error);
+  void report(Turn& turn, const std::string& reason);
+
+  const Config& config_;
+  Calls::Owner calls_;  // has a call open exactly while a backup is being made
+  ServerHalf& server_;
+  std::optional<BackupList> list_;  // empty until it was read
+  std::string archive_;
+  std::uint64_t archive_trust_index_ = 0;
+  std::string overdue_;  // the reason that was last gossiped
+  Instant began_at_;
+  Instant look_at_ = Instant::never();
+};
+
+}  // namespace core::agent

@@ -1,0 +1,11 @@
+// Names the caller in a command, for the history of changes.
+#pragma once
+
+#include "core/api/call.hpp"
+
+namespace core::api {
+
+/// Sets the author of the outcome's command, if it has that field and the cluster keeps a history.
+void set_author(const Call& call, Outcome& outcome);
+
+}  // namespace core::api

@@ -1,0 +1,20 @@
+// API routes of a managed cluster.
+#pragma once
+
+#include "core/api/call.hpp"
+#include "core/api/route.hpp"
+
+namespace core::api::cluster {
+
+std::span<const Route> routes();
+
+// joining.cpp: these need no ACL token.
+Outcome read_authorities(Call& call);
+Outcome join(Call& call);
+Outcome readmit(Call& call);
+Outcome read_credentials(Call& call);
+
+// leaving.cpp
+Outcome remove_member(Call& call);
+
+}  // namespace core::api::cluster

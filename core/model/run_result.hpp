@@ -1,0 +1,23 @@
+// Decides the result of a run. State::apply stores what these functions return, so a change of their results needs a
+// new level (core/server/README.md, "Levels").
+#pragma once
+
+#include <optional>
+#include <span>
+
+#include "core/model/allocation.hpp"
+#include "core/model/history.hpp"
+
+namespace core::model {
+
+/// Returns the result of a batch or sysbatch allocation that has ended.
+RunResult attempt_result(const Allocation& alloc);
+
+/// Returns the result of the job's current version, given all its allocations. Returns nullopt while it waits, runs or
+/// stops its tasks, and for service, system, periodic and parameterized jobs.
+///
+/// An instance has succeeded if any of its attempts has, and otherwise has the result of its last attempt. The run has
+/// the worst result of its instances. Stopping a finished job does not change its result.
+std::optional<JobRun> finished_run(const Job& job, std::span<const Allocation* const> allocs);
+
+}  // namespace core::model
