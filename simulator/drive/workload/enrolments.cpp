@@ -112,7 +112,7 @@ void Enrolments::join(Token& token, const std::string& key, const core::model::C
   user_.request(
       "PUT", "/v1/cluster/join", boost::json::serialize(core::trust::join_request(machine, key, token.secret)),
       [this, &token, key, then, was_revoked = token.is_revoked](const Operator::Answer& answer) {
-        if (checkers::judged(answer.status != 200, "MEMBERS")) return then(std::nullopt);
+        if (judged(answer.status != 200, "MEMBERS")) return then(std::nullopt);
         const boost::json::object body = boost::json::parse(answer.body).as_object();
         const auto credentials = core::trust::parse_credentials(boost::json::serialize(body.at("Credentials")));
         token.keys.insert(key);
@@ -220,7 +220,7 @@ void Enrolments::handled(NodeId node, TrueTime /*at*/, const core::world::Event&
   const auto closes = [](const core::world::Effect& effect) {
     return core::base::holds_alternative<core::world::CloseStream>(effect);
   };
-  if (checkers::judged(std::ranges::none_of(effects, closes), "MEMBERS"))
+  if (judged(std::ranges::none_of(effects, closes), "MEMBERS"))
     failure_ = cluster_.name(node) + " admits a revoked key";
 }
 
@@ -237,7 +237,7 @@ void Enrolments::at_end(std::vector<checkers::Violation>& out) const {
     for (const auto* authority : {&trusted->authorities.back(), &trusted->authorities.front()})
       if (const std::string why = core::crypto::chain_problem(world.certificate(node), authority->certificate,
                                                               world.clock_reading(*leader).wall);
-          checkers::judged(!why.empty(), "MEMBERS"))
+          judged(!why.empty(), "MEMBERS"))
         out.push_back({"MEMBERS", world.now(),
                        fmt::format("the certificate of {} fails with CA {}: {}", cluster_.name(node),
                                    authority->generation, why)});
