@@ -8,6 +8,7 @@
 #include "core/api/jobs/job_holds.hpp"
 #include "core/api/namespaces/authority.hpp"
 #include "core/api/operator/archive_route.hpp"
+#include "core/api/overview/history.hpp"
 #include "core/api/overview/routes.hpp"
 #include "core/api/plans/routes.hpp"
 #include "core/api/route.hpp"
@@ -42,6 +43,7 @@ constexpr Route table[] = {
      Waits::for_a_change},
     Route{Method::get, "/v1/job/:id/summary", By::follower, in_namespace("read-job"), job_summary, Waits::for_a_change}
         .quick(),
+    {Method::get, "/v1/job/:id/runs", By::follower, in_namespace("read-job"), job_runs, Waits::for_a_change},
     {Method::get, "/v1/job/:id/instances", By::follower, in_namespace("read-job"), job_instances, Waits::for_a_change},
     {Method::get, "/v1/job/:id/submission", By::follower, in_namespace("read-job"), job_submission,
      Waits::for_a_change},
@@ -271,6 +273,8 @@ constexpr Route table[] = {
      Waits::for_a_change},
     {Method::get, "/v1/jobs/health", By::follower, in_namespace("read-job"), jobs_health, Waits::for_a_change},
     {Method::get, "/v1/nodes/topology", By::follower, node("read"), nodes_topology, Waits::for_a_change},
+    {Method::get, "/v1/history", By::follower, ByHandler{"read-job or node:read"}, history_list, Waits::for_a_change},
+    {Method::put, "/v1/history/start", By::leader, as_operator("write"), history_start},
     {Method::put, "/v1/jobs/plan", By::leader, ByHandler{"read-job and that of each action", "read-job"}, jobs_plan},
     {Method::put, "/v1/nodes/drain/plan", By::leader, node("read"), nodes_drain_plan},
     Route{Method::get, "/v1/status/index", By::follower, AnyToken{}, state_index, Waits::for_a_change}.on_loop(),

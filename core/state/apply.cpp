@@ -21,15 +21,19 @@ constexpr const char* index_conflict = "the autopilot configuration has been cha
 }  // namespace
 
 Applied Apply::run(const Command& command) {
+  command_ = &command;
   applied_.error = base::visit(
       [this](const auto& alternative) {
         if constexpr (requires { alternative.time; }) time_ = alternative.time;
+        if constexpr (requires { alternative.author; }) author_ = alternative.author;
         return on(alternative);
       },
       command);
   if (!applied_.error.empty()) return std::move(applied_);
   flush_deployments();
   for (const auto& [key, change] : unsettled_jobs_) settle_job_status(key, change.eval_deleted);
+  for (const auto& [key, change] : unsettled_jobs_) record_run_if_finished(key);
+  record_command();
   flush_summaries();
   auto& touched = applied_.touched;
   std::sort(touched.begin(), touched.end());
@@ -38,6 +42,7 @@ Applied Apply::run(const Command& command) {
 }
 
 Apply::Error Apply::on(const SetClusterMetadata& command) {
+  if (command.starts_history && command.cluster_id.empty()) return {};
   if (auto error = check_id("cluster", command.cluster_id); !error.empty()) return error;
   if (!tables_.cluster_id().empty()) return "cluster ID is already set";
   tables_.put_cluster_id(command.cluster_id);

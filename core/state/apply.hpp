@@ -23,6 +23,8 @@ class Apply {
  public:
   Apply(Tables& tables, std::uint64_t index) : tables_(tables), index_(index) {}
   Applied run(const Command& command);
+  /// Call before run() to record changes and the results of runs.
+  void keep_history() { keeps_history_ = true; }
   /// As given, or later: a restored state may be of a longer log.
   std::uint64_t index() const { return index_; }
 
@@ -175,6 +177,22 @@ class Apply {
   void mark_changed(model::Deployment& deployment);
   void flush_deployments();
 
+  // history.cpp. These and the next do nothing unless the history is kept.
+  void record(model::HistoryEntry entry);
+  /// Also gives the version its author's token, and a stop its time. Call before the version is stored.
+  void record_version(model::Job& job);
+  /// Call these two before the row changes.
+  void record_node(const model::Node& node);
+  void record_deployment(const model::Deployment& deployment, const model::DeploymentChange& change);
+  void record_plan(const ApplyPlanResult& plan);
+  /// Records what the applied command shows by itself.
+  void record_command();
+
+  // runs.cpp
+  void record_run_if_finished(const std::string& key);
+  void record_purge(const model::Job& job);
+  void record_run(const std::string& namespace_, const std::string& parent_id, model::JobRun run);
+
   // summaries.cpp
   void create_summary(const model::Job& job);
   void drop_summary(const std::string& key);
@@ -203,6 +221,10 @@ class Apply {
   Tables& tables_;
   std::uint64_t index_;
   WallTime time_;
+  const Command* command_ = nullptr;
+  CommandAuthor author_;
+  bool keeps_history_ = false;
+  std::uint64_t recorded_ = 0;  // history entries of this command
   Applied applied_;
   // Jobs whose allocations or evaluations changed, and whether one of the latter was removed.
   std::map<std::string, NewStatus> unsettled_jobs_;

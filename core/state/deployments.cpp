@@ -52,6 +52,7 @@ void Apply::begin_deployment(const model::Deployment& deployment) {
 void Apply::change_deployment(const model::DeploymentChange& change) {
   model::Deployment* const deployment = deployment_of(change.deployment_id);
   if (deployment == nullptr || !deployment->active()) return;
+  record_deployment(*deployment, change);
   deployment->status = change.status;
   deployment->status_description = change.status_description;
   // Pausing or resuming a deployment restarts its progress deadline.

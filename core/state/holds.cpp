@@ -52,6 +52,7 @@ Apply::Error Apply::on(const HoldJob& command) {
     touch_table(Table::periodic_launches);
   }
   summary->held = command.held;
+  record({command.held ? model::HistoryKind::held : model::HistoryKind::released, job.namespace_, job.id, job.version});
   unsettled_jobs_[key];
   put_evals(evals);
   return {};

@@ -184,6 +184,7 @@ void Apply::put_job_version(model::Job job, const Ref<model::Job>& before) {
   if (job.version_tag && job.version_tag->kept) job.version_tag.reset();
   // A new job's first status is what it comes to without evaluations; settle_job_status has the last word.
   job.status = before != nullptr ? before->status : status_of(job, JobUse{}, false);
+  record_version(job);
   const auto stored = std::make_shared<const model::Job>(std::move(job));
   put_job(stored);
   tables_.put<JobVersions>(stored);
@@ -197,6 +198,7 @@ void Apply::put_job_version(model::Job job, const Ref<model::Job>& before) {
 
 // Its allocations and evaluations stay: an evaluation stops the ones, garbage collection takes both.
 void Apply::purge_job(const model::Job& job) {
+  record_purge(job);
   const std::string key = job_key(job.namespace_, job.id);
   std::vector<std::string> versions;
   for_each_prefixed(tables_.rows<JobVersions>(), pair_key(key, ""), [&](const auto& row) {

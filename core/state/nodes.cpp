@@ -44,6 +44,7 @@ void set_status(model::Node& node, model::NodeStatus status, std::uint64_t index
 }  // namespace
 
 void Apply::put_node(model::Node node) {
+  record_node(node);
   node.modify_index = index_;
   touch(watch::node(node.id));
   settle_host_volumes(node, false);
@@ -99,7 +100,10 @@ Apply::Error Apply::on(const DeregisterNodes& command) {
   if (auto error = check_evals(command.evals); !error.empty()) return error;
 
   for (const auto& id : command.node_ids) {
-    if (const auto* row = tables_.rows<Nodes>().find(id)) settle_host_volumes(*row->value, true);
+    if (const auto* row = tables_.rows<Nodes>().find(id)) {
+      record({.kind = model::HistoryKind::node_purged, .subject_id = id, .detail = row->value->name});
+      settle_host_volumes(*row->value, true);
+    }
     note_reachability(id, nullptr);
     tables_.erase<Nodes>(id);
     touch(watch::node(id));

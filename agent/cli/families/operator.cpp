@@ -33,6 +33,7 @@ int raft_peers_json(Call& call);
 int raft_remove_peer(Call& call);
 int raft_state(Call& call);
 int raft_transfer_leadership(Call& call);
+int operator_history(Call& call);
 int operator_problems(Call& call);
 int operator_rebalance(Call& call);
 int scheduler_get_config(Call& call);
@@ -119,6 +120,14 @@ constexpr Command operator_commands[] = {
      .synopsis = "Change the primary gossip encryption key",
      .help = "Makes an installed key the primary key, which all servers use to encrypt gossip.",
      .run = gossip_keyring_use},
+    {.name = "operator history",
+     .arguments = options,
+     .synopsis = "Show who changed jobs and nodes, and when",
+     .help = "Lists recent changes of jobs and nodes, newest first, with the token that made each one (not in Nomad).\n"
+             "The author \"cluster\" marks automatic changes. It covers all namespaces unless one is given.",
+     .run = operator_history,
+     .examples =
+         "nomad operator history\nnomad operator history -job=web\nnomad operator history -node=client-1 -json"},
     {.name = "operator metrics",
      .arguments = options,
      .synopsis = "Show the metrics of an agent",

@@ -7,6 +7,7 @@
 #include "agent/cli/jobs/job_format.hpp"
 #include "agent/cli/jobs/monitor.hpp"
 #include "agent/cli/jobs/problem_format.hpp"
+#include "agent/cli/jobs/runs.hpp"
 #include "agent/cli/lookup.hpp"
 
 namespace agent::cli {
@@ -73,6 +74,10 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
   for (const Json& row : health ? items(*health) : std::span<const Json>())
     if (const std::string problems = format_job_problems(row, call.style(flags.verbose)); !problems.empty())
       call.output(problems);
+  if (text(parts.job, "Type").ends_with("batch")) {
+    const Json runs = call.api().get(job_path(id) + "/runs").value_or(Json());
+    if (const std::string shown = format_runs(runs, call.style(flags.verbose)); !shown.empty()) call.output(shown);
+  }
   call.output(format_job_parts(parts, flags.evaluations, call.style(flags.verbose)));
   return 0;
 }

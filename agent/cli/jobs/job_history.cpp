@@ -7,6 +7,7 @@
 #include "agent/cli/jobs/eval_format.hpp"
 #include "agent/cli/jobs/job_format.hpp"
 #include "agent/cli/jobs/plan_format.hpp"
+#include "agent/cli/jobs/runs.hpp"
 #include "agent/cli/lookup.hpp"
 #include "agent/cli/output/times.hpp"
 
@@ -18,10 +19,17 @@ struct HistoryFlags {
   std::string version, diff_tag, diff_version;
 };
 
-std::string format_version(const Json& job, const Json& diff, bool full, const Paint& paint) {
+std::string format_version(const Json& job, const Json& diff, const Json& history, bool full, const Paint& paint) {
   std::vector<Row> rows{{"Version", std::to_string(number(job, "Version"))},
                         {"Stable", truth(job, "Stable") ? "true" : "false"},
                         {"Submit Date", format_time(number(job, "SubmitTime"))}};
+  const auto changes = items(history, "Entries");
+  const auto change =
+      std::ranges::find(changes, number(job, "JobModifyIndex"), [](const Json& one) { return number(one, "Index"); });
+  if (change != changes.end()) {
+    rows.push_back({"Author", format_author(at(*change, "Author"), {})});
+    if (text(*change, "Kind") != "submitted") rows.push_back({"Change", text(*change, "Text")});
+  }
   if (const auto tag = text(at(job, {"VersionTag", "Name"})); !tag.empty()) rows.push_back({"Tag Name", tag});
   if (const auto remark = text(at(job, {"VersionTag", "Description"})); !remark.empty())
     rows.push_back({"Tag Description", remark});
@@ -32,14 +40,14 @@ std::string format_version(const Json& job, const Json& diff, bool full, const P
   return format_pairs(rows, first_block);
 }
 
-int show_versions(Call& call, const Json& answer, const HistoryFlags& flags) {
+int show_versions(Call& call, const Json& answer, const Json& history, const HistoryFlags& flags) {
   const auto versions = items(answer, "Versions");
   const auto diffs = items(answer, "Diffs");  // diffs[i], if present, is the diff for versions[i]
   std::string out;
   for (std::size_t i = 0; i < versions.size(); ++i) {
     if (!flags.version.empty() && std::to_string(number(versions[i], "Version")) != flags.version) continue;
     if (!out.empty()) out += "\n\n";
-    out += format_version(versions[i], i < diffs.size() ? diffs[i] : Json(), flags.full, call.paint());
+    out += format_version(versions[i], i < diffs.size() ? diffs[i] : Json(), history, flags.full, call.paint());
   }
   if (out.empty()) return call.fail("Error printing job history for non-existing job or job version");
   call.output(out);
@@ -92,12 +100,14 @@ int job_history(Call& call) {
       return call.fail(fmt::format("Error parsing version value {}", quoted(given)));
   const auto id = find_job(call, trimmed(call.args[0]));
   if (!id) return id.error();
+  // HashiCorp's agents lack this route.
+  const Json history = call.wants_format() ? Json() : call.api().get("/v1/history", {{"job", *id}}).value_or(Json());
   Query query{{"diffs", flags.diff ? "true" : "false"}};
   if (!flags.diff_tag.empty()) query["diff_tag"] = flags.diff_tag;
   if (!flags.diff_version.empty()) query["diff_version"] = flags.diff_version;
   auto answer = call.api().get("/v1/job/" + url_escaped(*id) + "/versions", query);
   if (!answer) return call.fail("Error retrieving job versions: " + answer.error().text);
-  return call.wants_format() ? print_versions(call, *answer, flags) : show_versions(call, *answer, flags);
+  return call.wants_format() ? print_versions(call, *answer, flags) : show_versions(call, *answer, history, flags);
 }
 
 }  // namespace agent::cli

@@ -7,6 +7,7 @@
 #include "agent/cli/files.hpp"
 #include "agent/cli/jobs/job_format.hpp"
 #include "agent/cli/jobs/monitor.hpp"
+#include "agent/cli/jobs/runs.hpp"
 #include "agent/cli/lookup.hpp"
 #include "core/base/base64.hpp"
 
@@ -20,8 +21,7 @@ std::expected<std::string, std::string> payload_of(Call& call) {
   return read_file(call.io(), call.args[1], max_input_bytes);
 }
 
-/// Prints the job's allocation counts on each change until the job finishes. Returns exit code 2 if an allocation
-/// failed.
+/// Prints the job's allocation counts on each change until the job finishes. Returns the exit code for its result.
 int wait_for_job(Call& call, const std::string& id) {
   constexpr std::int64_t pause = 1'000'000'000;
   const std::string path = "/v1/job/" + url_escaped(id);
@@ -39,7 +39,9 @@ int wait_for_job(Call& call, const std::string& id) {
     }
     const std::string shown = format_table(rows);
     if (std::exchange(told, shown) != shown) call.output("\n" + format_time(call.io().now()) + "\n" + shown);
-    if (text(*job, "Status") == "dead") return failed ? 2 : 0;
+    if (text(*job, "Status") != "dead") continue;
+    if (call.api().get(path + "/runs")) return wait_for_run(call, id);
+    return failed ? 2 : 0;  // HashiCorp's agents report no result
   }
 }
 
@@ -52,7 +54,7 @@ int job_dispatch(Call& call) {
   std::int64_t priority = 0;
   call.flags.add("detach", detach, "Return immediately instead of monitoring the evaluation.");
   call.flags.add("verbose", verbose, "Show full IDs.");
-  call.flags.add("wait", wait, "Wait for the dispatched job to finish. Exit with 2 if an allocation failed.");
+  call.flags.add("wait", wait, "Wait for the dispatched job to finish. Exit as `job run -wait` does.");
   call.flags.add("meta", meta, "Metadata for the dispatched job, as KEY=VALUE. Can be repeated.");
   call.flags.add("idempotency-token", token,
                  "Token that prevents duplicates: a repeated dispatch with the same token returns the existing job.");

@@ -8,6 +8,7 @@
 #include "agent/cli/jobs/job_format.hpp"
 #include "agent/cli/jobs/monitor.hpp"
 #include "agent/cli/jobs/plan_format.hpp"
+#include "agent/cli/jobs/runs.hpp"
 #include "core/jobspec/api_json.hpp"
 
 namespace agent::cli {
@@ -18,7 +19,7 @@ constexpr int plan_error = 255;  // 0 and 1 say whether there are changes
 struct RunFlags {
   JobFileFlags file;
   bool detach = false, verbose = false, output = false, preserve_counts = false, preserve_resources = false,
-       policy_override = false;
+       policy_override = false, wait = false;
   std::string check_index;
   std::int64_t eval_priority = 0;
 };
@@ -78,6 +79,8 @@ int job_run(Call& call) {
       .add("policy-override", flags.policy_override, "Override soft-mandatory Sentinel policies (Nomad Enterprise).")
       .add("preserve-counts", flags.preserve_counts, "Keep the current counts of the job's groups.")
       .add("preserve-resources", flags.preserve_resources, "Keep the current resources of the job's tasks.")
+      .add("wait", flags.wait,
+           "Wait for a batch job to end. Exit with 2 if it failed, 3 if it timed out, 4 if cancelled.")
       .add("verbose", flags.verbose, "Show full IDs.");
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
@@ -88,6 +91,8 @@ int job_run(Call& call) {
   if (!job) return call.fail("Error getting job struct: " + job.error());
   go_where_the_job_belongs(call, *job);
   const bool followed = !flags.detach && !at(*job, "Periodic").is_object() && !at(*job, "ParameterizedJob").is_object();
+  if (flags.wait && (!followed || !text(*job, "Type").ends_with("batch")))
+    return call.usage("-wait needs a batch or sysbatch job that is not periodic or parameterized, and no -detach");
   auto body = registration(call, flags, std::move(*job));
   if (!body) return body.error();
   body->as_object()["Submission"] = std::move(source);
@@ -104,7 +109,10 @@ int job_run(Call& call) {
   warn(call, text(*answer, "Warnings"));
   call.set_ui_page({"View this job", "/jobs/" + ui_name(call.api(), text(at(*body, "Job"), "ID"))});
   const auto eval = text(*answer, "EvalID");
-  if (followed && !eval.empty()) return monitor_evaluation(call, eval, flags.verbose);
+  if (followed && !eval.empty()) {
+    const int code = monitor_evaluation(call, eval, flags.verbose);
+    return flags.wait ? wait_for_run(call, text(at(*body, "Job"), "ID")) : code;
+  }
   call.output("Job registration successful");
   if (const auto next = format_next_launch(at(*body, "Job"), call.io()); !next.empty())
     call.output("Approximate next launch time: " + next);

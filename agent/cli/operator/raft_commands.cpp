@@ -168,6 +168,7 @@ int raft_state(Call& call) {
     if (entry.index.value <= applied || !core::server::is_command(entry)) continue;
     if (wanted != 0 && entry.index.value > wanted) break;
     const auto decoded = core::server::decode_command(entry);
+    if (decoded) state.raise_level(decoded->level);
     if (decoded)
       state.apply(entry.index.value, *decoded->command);
     else if (decoded.error().newer)

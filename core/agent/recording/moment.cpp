@@ -79,6 +79,7 @@ std::string Rebuilt::take(const raft::Entry& entry) {
   if (!server::is_command(entry)) return {};
   // What cannot be read was skipped by the server, too; or it is another release's.
   const auto decoded = server::decode_command(entry);
+  if (decoded) state_->raise_level(decoded->level);
   if (decoded)
     state_->apply(entry.index.value, *decoded->command);
   else if (decoded.error().newer)

@@ -68,6 +68,11 @@ std::pair<std::uint32_t, std::uint64_t> start_in(const std::vector<LogFile>& fil
   return {number, static_cast<std::uint64_t>(std::max<std::int64_t>(0, skip))};
 }
 
+bool has_run_and_ended(const model::Allocation* alloc) {
+  return alloc != nullptr && alloc->client_terminal() &&
+         std::ranges::any_of(alloc->task_states, [](const auto& task) { return task.second.started_at.is_set(); });
+}
+
 }  // namespace
 
 void LogFollows::on(Turn& turn, const Routed<api::FollowLog>& routed) {
@@ -92,6 +97,10 @@ void LogFollows::look(Turn& turn, Follow& follow) {
 
 void LogFollows::listed(Turn& turn, Follow& follow, const world::AllocDirListed& listing) {
   const auto files = log_files(follow.what, listing);
+  if (!follow.has_begun && listing.code == world::ErrorCode::not_found &&
+      has_run_and_ended(client_.alloc(follow.what.alloc_id)))
+    return fail(turn, follow, listing.code,
+                "the client has garbage collected this allocation's logs: " + listing.error);
   if (!listing.error.empty() && (!follow.has_begun || !follow.what.follow))
     return fail(turn, follow, listing.code, listing.error);
   if (!follow.has_begun) {

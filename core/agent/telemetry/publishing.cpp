@@ -47,7 +47,7 @@ const telemetry::Summary* Publishing::last_interval() const {
 }
 
 void Publishing::read(Turn& turn, Format format, Then then) {
-  const api::MetricsReading reading = api::read_metrics(*turn.view());
+  const api::MetricsReading reading = api::read_metrics_at(*turn.view(), turn.now.wall);
   const auto measured = [this, reading, format = std::move(format), then = std::move(then)](Turn& later,
                                                                                             const api::Usage& usage) {
     const auto collect = [summarize = reading.summarize, format, now = later.now](const api::Usage& used) {

@@ -15,6 +15,7 @@
 #include "core/api/routes.hpp"
 #include "core/describe/text.hpp"
 #include "core/model/serving.hpp"
+#include "core/state/runs.hpp"
 #include "core/telemetry/naming.hpp"
 #include "core/telemetry/prometheus.hpp"
 
@@ -85,9 +86,23 @@ class SummariesInOrder {
   std::size_t next_ = 0;
 };
 
-/// Returns the gauges of the task groups, and adds the number of jobs of each status to `out`.
+void add_run_gauges(const state::State& state, const model::Job& parent, WallTime now, std::vector<Metric>& out) {
+  if (parent.stop || !state.keeps_history() || !now.is_set()) return;
+  const auto history = state::run_history(state, parent);
+  const model::JobRun* const success = history != nullptr && history->last_success ? &*history->last_success : nullptr;
+  const bool has_failed = history != nullptr && history->last_failure &&
+                          (success == nullptr || history->last_failure->launch_index > success->launch_index);
+  const std::int64_t age = now.unix_ns - (success != nullptr ? success->end_time : parent.submit_time);
+  const Metric::Labels labels{{"job", parent.id}, {"namespace", parent.namespace_}};
+  out.push_back(Metric::gauge_of("nomad.job_runs.last_success_age_seconds",
+                                 std::max(0.0, static_cast<double>(age) / 1e9), labels));
+  out.push_back(Metric::gauge_of("nomad.job_runs.last_failed", has_failed ? 1 : 0, labels));
+}
+
+/// Returns the gauges of the task groups, and adds those of runs and of job statuses to `out`.
 std::shared_ptr<const telemetry::GaugeTable> job_gauges(const state::State& state, const telemetry::Config& config,
-                                                        const std::string& node_name, std::vector<Metric>& out) {
+                                                        const std::string& node_name, WallTime now,
+                                                        std::vector<Metric>& out) {
   static constexpr auto names = std::to_array<std::string_view>(
       {"nomad.job_summary.queued", "nomad.job_summary.complete", "nomad.job_summary.failed",
        "nomad.job_summary.running", "nomad.job_summary.starting", "nomad.job_summary.lost", "nomad.job_summary.unknown",
@@ -107,6 +122,7 @@ std::shared_ptr<const telemetry::GaugeTable> job_gauges(const state::State& stat
     ++by_status[job.status];
     const model::JobSummary* const summary = summaries.of(job);
     if (summary == nullptr || (job.dispatched && !config.dispatched_job_summaries)) return true;
+    if (summary->children && (job.is_periodic() || job.is_parameterized())) add_run_gauges(state, job, now, out);
     for (const auto& [group, count] : summary->summary) {
       group_labels(job, group, labels);
       table->add_row(labels, std::array{count.queued, count.complete, count.failed, count.running, count.starting,
@@ -178,13 +194,14 @@ struct KnownMetrics {
   bool is_eligible;
   telemetry::Config config;
   std::string node_name;
+  WallTime now;
 
   telemetry::Summary with(const Usage& usage) const {
     telemetry::Summary out{{}, {}, telemetry::named(counted, config, node_name)};
     out.gauges_before_table =
         static_cast<std::size_t>(std::ranges::count(out.metrics, Metric::Kind::gauge, &Metric::kind));
     std::vector<Metric> rest;
-    if (jobs) out.table = job_gauges(*jobs, config, node_name, rest);
+    if (jobs) out.table = job_gauges(*jobs, config, node_name, now, rest);
     if (usage.host) add_host_metrics(*usage.host, node, node_state_labels(node, is_eligible), rest);
     for (const TaskUsage& task : usage.tasks)
       add_task_metrics(task, node, task_labels(*task.alloc, task.task, config), rest);
@@ -210,7 +227,9 @@ const telemetry::Config& View::telemetry() const {
   return defaults;
 }
 
-MetricsReading read_metrics(const View& view) {
+MetricsReading read_metrics(const View& view) { return read_metrics_at(view, {}); }
+
+MetricsReading read_metrics_at(const View& view, WallTime now) {
   const bool is_client = view.node() != nullptr;
   MetricsReading out;
   out.needs.host = is_client && view.published().node;
@@ -219,9 +238,9 @@ MetricsReading read_metrics(const View& view) {
   // As in Nomad, only the leader reports jobs: otherwise each would be counted once per server.
   const bool has_jobs = view.state() != nullptr && view.is_leader();
   out.is_large = has_jobs && view.state()->job_count() + view.state()->node_count() > max_rows_gauged_on_loop;
-  const auto known = std::make_shared<const KnownMetrics>(
-      KnownMetrics{counted_metrics(view), has_jobs ? std::optional(*view.state()) : std::nullopt,
-                   is_client ? *view.node() : model::Node{}, view.is_eligible(), view.telemetry(), view.node_name()});
+  const auto known = std::make_shared<const KnownMetrics>(KnownMetrics{
+      counted_metrics(view), has_jobs ? std::optional(*view.state()) : std::nullopt,
+      is_client ? *view.node() : model::Node{}, view.is_eligible(), view.telemetry(), view.node_name(), now});
   out.summarize = [known](const Usage& usage) { return known->with(usage); };
   out.finish = [known](const Usage& usage) { return telemetry::all_metrics(known->with(usage)); };
   return out;
@@ -248,7 +267,7 @@ Outcome metrics(Call& call) {
   if (for_prometheus && !call.view.telemetry().prometheus) return failure(415, "Prometheus is not enabled");
   if (const telemetry::Summary* const interval = call.view.last_interval(); interval != nullptr && !for_prometheus)
     return interval_answer(call, *interval);
-  MetricsReading reading = read_metrics(call.view);
+  MetricsReading reading = read_metrics_at(call.view, call.now.wall);
   Measure measure = std::move(reading.needs);
   measure.answer = [summarize = std::move(reading.summarize), for_prometheus, pretty = call.query.pretty(),
                     age = call.view.age(), at = call.now.wall](const Usage& usage) {

@@ -20,6 +20,8 @@ struct MetricsReading {
   /// Whether there are so many jobs or nodes that these functions must run off the event loop.
   bool is_large = false;
 };
+MetricsReading read_metrics_at(const View& view, WallTime now);
+/// The same without the metrics that depend on the time.
 MetricsReading read_metrics(const View& view);
 
 bool asks_for_metrics(const Request& request);

@@ -149,13 +149,10 @@ Outcome job_revert(Call& call) {
   if (!job.is_periodic() && !job.is_parameterized()) eval = new_eval(call, job, model::EvalTrigger::job_register);
   auto answer = registered(eval ? eval->id : "", warnings_text(*warnings), call.query.pretty());
   // Enforce the index so that a concurrent registration is not overwritten.
-  return Write{state::RegisterJob{std::move(job),
-                                  current->job_modify_index,
-                                  std::move(eval),
-                                  call.now.wall,
-                                  {},
-                                  source_of(call.state(), **wanted, (*wanted)->version)},
-               std::move(answer), /*again_when_refused=*/true};
+  state::RegisterJob command{std::move(job), current->job_modify_index, std::move(eval), call.now.wall};
+  command.source = source_of(call.state(), **wanted, (*wanted)->version);
+  if (call.state().keeps_history()) command.reverts_to = (*wanted)->version;
+  return Write{std::move(command), std::move(answer), /*again_when_refused=*/true};
 }
 
 Outcome job_stable(Call& call) {

@@ -10,6 +10,7 @@
 #include <boost/json/array.hpp>
 
 #include "core/api/overview/causes.hpp"
+#include "core/api/overview/history.hpp"
 
 namespace core::api {
 namespace {
@@ -36,6 +37,7 @@ void ActivityFeed::add_versions() {
     call_.state().job_versions(job.namespace_, job.id, [&](const state::Ref<model::Job>& version) {
       Entry entry = newest;
       entry.time = version->submit_time;
+      entry.index = version->job_modify_index;
       entry.text = fmt::format("Version {} was submitted", version->version);
       if (version->stop) entry.text = "The job was stopped";
       if (!version->stop && !job.parent_id.empty()) entry.text = "The job was launched";
@@ -80,7 +82,7 @@ void ActivityFeed::add(const model::Job& job, const state::Ref<model::Job>& owne
 void ActivityFeed::add(const model::Node& node) {
   for (const model::NodeEvent& event : node.events)
     if (is_recent(event.timestamp.unix_ns) && spend_on_row(call_.budget))
-      node_events_[event.message].emplace_back(event.timestamp.unix_ns, &node);
+      node_events_[event.message].emplace_back(&event, &node);
 }
 
 std::vector<ActivityFeed::Entry> ActivityFeed::node_entries() const {
@@ -88,28 +90,67 @@ std::vector<ActivityFeed::Entry> ActivityFeed::node_entries() const {
   for (auto [message, events] : node_events_) {
     // A node event has no type but its message.
     const std::string_view level = message == "Node heartbeat missed" ? "error" : "info";
-    std::ranges::stable_sort(events, {}, [](const auto& event) { return event.first; });
+    std::ranges::stable_sort(events, {}, [](const auto& event) { return event.first->timestamp.unix_ns; });
     for (std::size_t first = 0, end = 0; first < events.size(); first = end) {
       std::set<std::string_view> nodes;
-      while (end < events.size() && (end == first || events[end].first - events[end - 1].first <= burst_gap.count()))
+      while (end < events.size() &&
+             (end == first ||
+              events[end].first->timestamp.unix_ns - events[end - 1].first->timestamp.unix_ns <= burst_gap.count()))
         nodes.insert(events[end++].second->id);
       const bool is_burst = nodes.size() >= min_burst_nodes;
       for (std::size_t at = is_burst ? end - 1 : first; at < end; ++at)
-        out.push_back(
-            {events[at].first, level, std::string(message), nullptr, events[at].second, is_burst ? nodes.size() : 1});
+        out.push_back({events[at].first->timestamp.unix_ns, level, std::string(message), nullptr, events[at].second,
+                       is_burst ? nodes.size() : 1, nullptr, 0, events[at].first->create_index});
     }
   }
   return out;
 }
 
+void ActivityFeed::merge_history(std::vector<Entry>& entries) const {
+  for (Entry& entry : entries)
+    if (entry.node != nullptr && entry.nodes == 1)
+      call_.state().history_of("", entry.node->id, [&](const state::Ref<model::HistoryEntry>& change) {
+        if (change->index == entry.index) entry.change = change.get();
+        return true;
+      });
+  // A node that exists has its events. Replacements are left out for the same reason as lost allocations.
+  const auto is_wanted = [&](const model::HistoryEntry& change) {
+    return change.is_of_node() ? call_.state().node(change.subject_id) == nullptr
+                               : change.kind != model::HistoryKind::rescheduled;
+  };
+  for (const model::HistoryEntry* change : latest_changes(call_, most_entries, is_wanted)) {
+    std::string text = change_text(*change);
+    const auto same = std::ranges::find_if(entries, [&](const Entry& entry) {
+      return entry.change == nullptr && entry.job != nullptr && entry.job->id == change->subject_id &&
+             entry.job->namespace_ == change->namespace_ &&
+             (entry.index != 0 ? entry.index == change->index : entry.text == text);
+    });
+    Entry& entry = same != entries.end() ? *same : entries.emplace_back(Entry{.time = change->time});
+    entry.text = std::move(text);
+    entry.change = change;
+  }
+}
+
 boost::json::value ActivityFeed::json() const {
   std::vector<Entry> entries = entries_;
+  const auto keep_newest = [&] {
+    std::ranges::stable_sort(entries, std::greater<>(), &Entry::time);
+    entries.resize(std::min(entries.size(), most_entries));
+  };
   std::ranges::move(node_entries(), std::back_inserter(entries));
-  std::ranges::stable_sort(entries, std::greater<>(), &Entry::time);
-  entries.resize(std::min(entries.size(), most_entries));
+  keep_newest();
+  merge_history(entries);
+  keep_newest();
   boost::json::array out;
   for (const Entry& entry : entries) {
+    if (entry.job == nullptr && entry.node == nullptr) {
+      boost::json::object row = change_json(*entry.change);
+      if (entry.change->is_of_node()) row["NodeCount"] = 1;
+      out.push_back(std::move(row));
+      continue;
+    }
     boost::json::object row{{"Time", entry.time}, {"Level", entry.level}, {"Text", entry.text}};
+    if (entry.change != nullptr) row["Author"] = author_json(*entry.change);
     if (entry.job != nullptr) {
       row["Namespace"] = entry.job->namespace_;
       row["JobID"] = entry.job->id;

@@ -1,5 +1,5 @@
-// Builds the feed of recent activity from timestamps in the state. The feed is not stored, so an entry disappears when
-// its object is garbage collected.
+// Builds the feed of recent activity. The history of changes gives the authors, and what happened to objects that are
+// gone. Timestamps in the state add launches, failures, node events, and whatever is older than the history.
 #pragma once
 
 #include <cstdint>
@@ -37,17 +37,21 @@ class ActivityFeed {
     const model::Node* node = nullptr;
     std::size_t nodes = 1;  // how many had this event at about the same time; `node` is the last of them
     state::Ref<model::Job> owner{};
-    std::size_t order = 0;  // decides between entries of jobs that have the same time
+    std::size_t order = 0;                        // decides between entries of jobs that have the same time
+    std::uint64_t index = 0;                      // of a version or a node event
+    const model::HistoryEntry* change = nullptr;  // without `job` and `node`, it is the whole entry
   };
   static constexpr std::size_t most_entries = 30;
 
   bool is_recent(std::int64_t time) const { return entries_.size() < most_entries || time > entries_.back().time; }
   static void insert(std::vector<Entry>& entries, Entry entry);
   std::vector<Entry> node_entries() const;
+  void merge_history(std::vector<Entry>& entries) const;
 
   const Call& call_;
-  std::vector<Entry> entries_;                                                                        // of jobs
-  std::map<std::string_view, std::vector<std::pair<std::int64_t, const model::Node*>>> node_events_;  // by message
+  std::vector<Entry> entries_;  // of jobs
+  std::map<std::string_view, std::vector<std::pair<const model::NodeEvent*, const model::Node*>>>
+      node_events_;               // by message
   std::vector<Entry> submitted_;  // the jobs for add_versions()
   std::size_t jobs_ = 0;          // how many were added
 };

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "core/model/run_result.hpp"
+
 namespace core::client {
 namespace {
 
@@ -18,6 +20,7 @@ double percent(std::uint64_t part, std::uint64_t whole) {
 
 void FolderGc::follow(const std::string& alloc_id) {
   if (const auto known = counted_.find(alloc_id); known != counted_.end()) removable_.erase({known->second, alloc_id});
+  if (const auto known = launch_of_.extract(alloc_id)) launches_.erase(launches_.find(known.mapped()));
   const AllocRunner* const runner = allocs_.find(alloc_id);
   if (runner == nullptr || (runner->ended() && !runner->folder().is_present())) {
     counted_.erase(alloc_id);
@@ -27,6 +30,20 @@ void FolderGc::follow(const std::string& alloc_id) {
   if (!runner->may_remove_folder()) return;
   ended_at = runner->ended_at();
   removable_.emplace(ended_at, alloc_id);
+  const model::Allocation& alloc = runner->alloc();
+  if (alloc.job == nullptr || alloc.job->parent_id.empty()) return;
+  const model::RunResult result = model::attempt_result(alloc);
+  if (result == model::RunResult::cancelled) return;
+  launch_of_[alloc_id] = *launches_.emplace(
+      fmt::format("{} {} {}", result == model::RunResult::succeeded, alloc.namespace_, alloc.job->parent_id),
+      alloc.job->create_index);
+}
+
+bool FolderGc::is_of_last_run(const std::string& alloc_id) const {
+  const auto own = launch_of_.find(alloc_id);
+  if (own == launch_of_.end()) return false;
+  const auto next = launches_.upper_bound(own->second);
+  return next == launches_.end() || next->first != own->second.first;
 }
 
 void FolderGc::collect(Turn& turn, AllocRunner& runner, const std::string& reason) {
@@ -38,11 +55,19 @@ void FolderGc::collect(Turn& turn, AllocRunner& runner, const std::string& reaso
 
 std::vector<AllocRunner*> FolderGc::candidates(std::size_t limit) const {
   std::vector<AllocRunner*> out;
+  std::vector<AllocRunner*> last_runs;
+  std::size_t unreported = 0;  // these will soon make room, so no last run goes in their place
   for (auto one = removable_.begin(); one != removable_.end() && out.size() < limit; ++one) {
     // The notice of the runner's last change may still be queued.
     AllocRunner* const runner = allocs_.find(one->second);
-    if (runner != nullptr && runner->may_remove_folder() && !reports_.is_unreported(one->second)) out.push_back(runner);
+    if (runner == nullptr || !runner->may_remove_folder()) continue;
+    if (!reports_.is_unreported(one->second))
+      (is_of_last_run(one->second) ? last_runs : out).push_back(runner);
+    else if (!is_of_last_run(one->second))
+      ++unreported;
   }
+  for (AllocRunner* const runner : last_runs)
+    if (out.size() + unreported < limit) out.push_back(runner);
   return out;
 }
 

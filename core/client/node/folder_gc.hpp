@@ -1,6 +1,7 @@
 // Garbage collects the directories and logs of terminal allocations, oldest first, when disk space or inodes run low or
 // there are more than `gc_max_allocs` allocations. Unless an operator forces collection, a directory is kept until the
-// servers know that the allocation has ended.
+// servers know that the allocation has ended. The last success and the last failure that a periodic or
+// parameterized job had on this client go after all others.
 #pragma once
 
 #include <algorithm>
@@ -32,6 +33,7 @@ class FolderGc {
   /// Returns at most `limit` allocations whose directories can be collected, oldest first.
   std::vector<AllocRunner*> candidates(std::size_t limit) const;
   void follow(const std::string& alloc_id);
+  bool is_of_last_run(const std::string& alloc_id) const;
   void collect(Turn& turn, AllocRunner& runner, const std::string& reason);
   void count(Turn& turn);
   void disk_measured(Turn& turn, const world::DiskUse& disk);
@@ -43,6 +45,10 @@ class FolderGc {
   /// The allocations that count toward `gc_max_allocs`, each with the time under which `removable_` may list it.
   std::map<std::string, WallTime> counted_;
   std::set<std::pair<WallTime, std::string>> removable_;  // by the time at which they ended
+  /// Of removable allocations of child jobs: the parent with the outcome, and the child's create index.
+  using Launch = std::pair<std::string, std::uint64_t>;
+  std::map<std::string, Launch> launch_of_;
+  std::multiset<Launch> launches_;
   Instant count_at_ = Instant::never();
   Instant measure_at_ = Instant::never();
 };

@@ -58,6 +58,15 @@ bool holds_its_node(const model::Allocation& alloc) {
   return !alloc.job->is_system() && group != nullptr && !scheduler::replaces_the_away(*group);
 }
 
+/// Whether the job is its parent's last success or failure, which is kept for its logs. A kept sysbatch job could run
+/// on new nodes, and a kept idempotency token would prevent dispatches.
+bool is_remembered_run(const state::State& state, const model::Job& job) {
+  if (job.parent_id.empty() || job.stop || !job.is_batch() || !job.dispatch_idempotency_token.empty()) return false;
+  const auto history = state.row<state::RunHistories>(state::job_key(job.namespace_, job.parent_id));
+  const auto is_it = [&](const auto& run) { return run && run->launch_index == job.create_index; };
+  return history != nullptr && (is_it(history->last_success) || is_it(history->last_failure));
+}
+
 class Collector {
  public:
   Collector(const state::State& state, WallTime now, const GarbageConfig& config)
@@ -100,6 +109,7 @@ class Collector {
     if (job.status != model::JobStatus::dead || !(job.stop || job.runs_to_completion()) ||
         job.submit_time > until.unix_ns)
       return;
+    if (config_.jobs != at_once.jobs && is_remembered_run(state_, job)) return;
     bool all = true;
     state_.job_versions(job.namespace_, job.id, [&](const state::Ref<model::Job>& version) {
       all = !version->version_tag;

@@ -21,7 +21,10 @@ Rollback rollback_of(const state::State& state, const model::Deployment& deploym
   if (stable == nullptr) return {fmt::format("{} - no stable job version to auto revert to", why), nullptr};
   const auto failed = state.job_version(deployment.namespace_, deployment.job_id, deployment.job_version);
   model::Job untagged = *stable;
-  if (failed != nullptr) untagged.version_tag = failed->version_tag;
+  if (failed != nullptr) {
+    untagged.version_tag = failed->version_tag;
+    untagged.nomad_token_id = failed->nomad_token_id;
+  }
   if (failed != nullptr && !state::spec_changed(*failed, std::move(untagged)))
     return {fmt::format("{} - not rolling back to stable job version {} as current job has same specification", why,
                         stable->version),

@@ -25,6 +25,10 @@ class Garbage final : public Promise {
       if (after != nullptr || past_.is_requested("/v1/job/" + before->id + "?purge=true")) continue;
       if (before->status != model::JobStatus::dead || !(before->stop || is_batch(*before)))
         return fmt::format("job {} is garbage collected before it has ended", before->id);
+      if (!change.was_right([&](const State& state) { return !is_kept_for_its_logs(state, *before); }) &&
+          terms_.job_threshold > Duration{} && !past_.is_requested("/v1/system/gc"))
+        return fmt::format("job {} is garbage collected although it is its parent's last success or failure",
+                           before->id);
       if (is_early(change.now, WallTime{before->submit_time}, terms_.job_threshold))
         return fmt::format("job {} is garbage collected before the job GC threshold has elapsed", before->id);
     }
@@ -74,6 +78,13 @@ class Garbage final : public Promise {
     return WallTime{0} + std::chrono::seconds(node.status_updated_at);
   }
 
+  static bool is_kept_for_its_logs(const State& state, const model::Job& job) {
+    const auto runs = state.row<core::state::RunHistories>(core::state::job_key(job.namespace_, job.parent_id));
+    if (runs == nullptr || job.stop || job.type != "batch" || !job.dispatch_idempotency_token.empty()) return false;
+    return (runs->last_success && runs->last_success->launch_index == job.create_index) ||
+           (runs->last_failure && runs->last_failure->launch_index == job.create_index);
+  }
+
   bool is_early(WallTime now, WallTime since, Duration threshold) const {
     return !may_be_over(now, since, threshold) && !past_.is_requested("/v1/system/gc");
   }
@@ -85,6 +96,7 @@ class Garbage final : public Promise {
   bool is_forgotten(const Moment& moment, const model::Job& job) const {
     if (job.status != model::JobStatus::dead || !(job.stop || job.type == "batch" || !job.parent_id.empty()))
       return false;
+    if (is_kept_for_its_logs(moment.state, job)) return false;
     const auto is_old = [&](std::int64_t time) { return is_late(moment.now, WallTime{time}, terms_.job_threshold); };
     bool is_all_old = is_old(job.submit_time);
     if (!is_all_old) return false;

@@ -20,6 +20,8 @@ constexpr checkers::RuleRow job_rows[] = {
     job_rule("DEPLOYMENT", make_deployments,
              "Success, failure, promotion, rollback and cancellation happen exactly when due."),
     job_rule("ONCE", make_once, "Completed batch work does not run again."),
+    job_rule("RESULT", make_results,
+             "Each finished run gets a result that agrees with its processes and outlasts garbage collection."),
     job_rule("RESCHEDULE", make_rescheduling,
              "A failed allocation is replaced exactly as often and as soon as its policy says."),
     job_rule("DRAIN", make_drains, "Drains let batch jobs finish, stop system jobs last, and complete."),

@@ -9,7 +9,7 @@
 namespace simulator::promises {
 
 MakePromise make_placement, make_preemption, make_instances, make_stops, make_updates, make_deployments,
-    make_rescheduling, make_rolling_restarts, make_rebalances, make_drains, make_disconnects, make_once,
+    make_rescheduling, make_rolling_restarts, make_rebalances, make_drains, make_disconnects, make_once, make_results,
     make_system_jobs, make_launches, make_statuses, make_garbage, make_locks, make_handover, make_overlap,
     make_restarts, make_kills, make_health, make_lifecycle, make_ranking, make_scores, make_resources, make_reasons,
     make_task_events, make_holds, make_interruptions, make_cores, make_csi_claims, make_sticky_volumes, make_scale_in,

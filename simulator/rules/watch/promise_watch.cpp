@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <iterator>
 
+#include "core/server/consensus/entries.hpp"
 #include "io-sim/plugins/plugin_host.hpp"
 
 namespace simulator::checkers {
@@ -63,7 +64,12 @@ core::WallTime PromiseWatch::wall() const {
 void PromiseWatch::committed(const Commit& commit) {
   if (cluster_.region_of(commit.sight.node) != region_) return;
   core::server::PureResults* const shared = cluster_.pure_results();
-  if (shared == nullptr) return promises_.committed(wall(), commit.entry.index.value, *commit.command);
+  if (shared == nullptr) {
+    core::state::State state = promises_.state();
+    if (const std::uint32_t level = core::server::level_of(commit.entry); level > 1) state.raise_level({level, ""});
+    const core::state::Applied result = state.apply(commit.entry.index.value, *commit.command);
+    return promises_.applied(wall(), *commit.command, result, std::move(state));
+  }
   // Apply the entry as a server does, so that the work and the rows are shared with the servers.
   const auto decoded = shared->decode(commit.entry, 0);
   core::state::State state = promises_.state();

@@ -198,6 +198,7 @@ Command any_command(const Numbers& n, const State& state) {
 /// A cluster at work, so that even a few commands find something to change.
 Store busy_cluster() {
   Store store;
+  store.state.raise_level({level_of_history, ""});
   for (int i = 0; i < 4; ++i) store.ok(RegisterNode{tests::node(name("n", i, 4)), {}, at(1)});
   for (int i = 0; i < 5; ++i) {
     const std::string id = any_job_id(i);

@@ -86,6 +86,7 @@ const std::map<std::string, std::string, std::less<>> routes_without_body{
     {"PUT /v1/agent/force-leave", "node=other.global"},
     {"PUT /v1/agent/reload", ""},
     {"PUT /v1/system/gc", ""},
+    {"PUT /v1/history/start", ""},
     {"PUT /v1/system/reconcile/summaries", ""},
     {"PUT /v1/operator/raft/transfer-leadership", "id=id-2"},
     {"PUT /v1/operator/license", ""},

@@ -1,0 +1,17 @@
+// The results of runs and the authors of changes, as commands show them.
+#pragma once
+
+#include <string>
+
+#include "agent/cli/call.hpp"
+
+namespace agent::cli {
+
+/// Formats the response of /v1/job/:id/runs as a section of `job status`. Returns "" if it has no run.
+std::string format_runs(const Json& runs, const Style& style);
+/// Formats the `Author` of an entry of /v1/history.
+std::string format_author(const Json& author, const Style& style);
+/// Waits until the job's run has ended, prints its result, and returns the exit code for it.
+int wait_for_run(Call& call, const std::string& job_id);
+
+}  // namespace agent::cli
