@@ -123,4 +123,12 @@ bool are_met(const Needs& needs, const Call& call) {
       needs);
 }
 
+Answer refusal_of(const Needs& needs, const Call& call) {
+  if (base::holds_alternative<needs::Management>(needs)) return denied_without("a management token");
+  // The namespace of an allocation, an evaluation or a deployment is not the caller's to know.
+  const auto* const in = base::get_if<needs::InNamespace>(&needs);
+  const bool is_named = in != nullptr && (in->of == Of::the_query || in->of == Of::the_body);
+  return denied_without(name_of(needs), is_named ? namespace_in(in->of, call) : "*");
+}
+
 }  // namespace core::api

@@ -10,6 +10,7 @@
 
 namespace core::api {
 
+struct Answer;
 struct Call;
 
 /// The source of the namespace in which a capability is checked.
@@ -77,6 +78,8 @@ consteval Needs as_operator(acl::OperatorCapability capability) { return needs::
 std::string name_of(const Needs& needs);
 /// Whether the caller is authorized. If the object does not exist, the query's namespace is checked.
 bool are_met(const Needs& needs, const Call& call);
+/// The answer if are_met() is false.
+Answer refusal_of(const Needs& needs, const Call& call);
 /// Returns true if the caller is a task, or a client that runs an allocation in the query's namespace. These callers
 /// may read the namespace's services.
 bool is_for_own_tasks(const Call& call);

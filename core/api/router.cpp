@@ -162,7 +162,7 @@ std::optional<Outcome> refused(Call& call, const Needs& needs) {
   }
   if (!identity->has_value()) return unknown_caller(identity->error());
   call.identity = std::move(**identity);
-  if (!are_met(needs, call)) return permission_denied();
+  if (!are_met(needs, call)) return refusal_of(needs, call);
   return std::nullopt;
 }
 
@@ -200,7 +200,7 @@ Outcome run_handler(Call& call, const Route& route) {
       const auto body = body_object(call.request, true);
       if (!body) return body.error();
       if (auto wrong = take_namespace(call, *body)) return std::move(*wrong);
-      if (!are_met(route.needs, call)) return permission_denied();
+      if (!are_met(route.needs, call)) return refusal_of(route.needs, call);
     }
   }
   return route.handler(call);

@@ -70,7 +70,7 @@ Outcome shown_role(Call& call, const state::Ref<model::AclRole>& role) {
   if (role == nullptr)
     return read(call, index_of(call, Table::acl_roles), {everything(Table::acl_roles)},
                 [] { return failure(404, "ACL role not found"); });
-  if (!holds_role(call, role->id)) return permission_denied();
+  if (!holds_role(call, role->id)) return denied_without("a management token");
   return read(call, role->modify_index, {watch::row<state::AclRoles>(role->id)},
               [&] { return json_answer(call, role_json(*role)); });
 }
@@ -94,7 +94,7 @@ Outcome acl_policies_list(Call& call) {
 
 Outcome acl_policy_read(Call& call) {
   const auto own = own_policies(call);
-  if (call.id != anonymous && own && !own->contains(call.id)) return permission_denied();
+  if (call.id != anonymous && own && !own->contains(call.id)) return denied_without("a management token");
   const auto policy = call.state().row<state::AclPolicies>(call.id);
   const std::uint64_t index = policy != nullptr ? policy->modify_index : index_of(call, Table::acl_policies);
   return read(call, index, {watch::row<state::AclPolicies>(call.id)}, [&] {

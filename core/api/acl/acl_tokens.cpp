@@ -158,7 +158,7 @@ Outcome acl_token_read(Call& call) {
   // A caller may always read its own token.
   const bool is_own =
       token != nullptr && call.identity.token != nullptr && call.identity.token->accessor_id == token->accessor_id;
-  if (!is_own && !call.identity.rights->is_management()) return permission_denied();
+  if (!is_own && !call.identity.rights->is_management()) return denied_without("a management token");
   const std::uint64_t index = token != nullptr ? token->modify_index : index_of(call, Table::acl_tokens);
   return read(call, index, {watch::row<state::AclTokens>(call.id)}, [&] {
     return token != nullptr ? json_answer(call, token_json(call.state(), *token, Shown::whole))

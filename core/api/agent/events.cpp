@@ -243,7 +243,7 @@ Outcome event_stream(Call& call) {
     out.topics.emplace_back(topic.substr(0, colon), key);
   }
   if (out.topics.empty()) out.topics.emplace_back(everything_there_is, everything_there_is);
-  if (!may_follow(out)) return permission_denied();
+  if (!may_follow(out)) return denied_without("read access to each of its topics");
   return out;
 }
 

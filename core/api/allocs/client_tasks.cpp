@@ -118,7 +118,7 @@ Outcome talk_to(Call& call, TalkToTask what) {
   if (!tty) return failure(500, fmt::format("tty value is not a boolean: {}", tty.error()));
   what.tty = *tty;
   if (auto refused = no_websocket(call)) return std::move(*refused);
-  if (!may_exec(call, what.task)) return permission_denied();
+  if (!may_exec(call, what.task)) return denied_without("alloc-node-exec");
   if (auto there = other_client(call)) {
     // Nomad's API clients expect to receive the error as a websocket message, so upgrade the connection anyway.
     const auto* const refused = base::get_if<Answer>(&*there);

@@ -50,7 +50,7 @@ Outcome job_run_action(Call& call) {
     if (auto there = other_client(call)) return std::move(*there);
     return failure(404, fmt::format("Unknown allocation \"{}\"", call.id));
   }
-  if (!call.may("alloc-exec", alloc->namespace_)) return permission_denied();
+  if (!call.may("alloc-exec", alloc->namespace_)) return denied_without("alloc-exec");
   const model::Action* const action = find_action(*alloc, task, name);
   if (action == nullptr) return failure(404, fmt::format("action {} not found in task {}", name, task));
   TalkToTask what{.alloc_id = call.id, .task = task, .command = {action->command}};

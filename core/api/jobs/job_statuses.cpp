@@ -172,7 +172,7 @@ void scan_newest_jobs(const Call& call, std::string_view namespace_, const Page&
 Outcome job_statuses(Call& call) {
   const auto wanted = status_selection(call);
   if (!wanted) return wanted.error();
-  if (!call.may("read-job", wanted->namespace_)) return permission_denied();
+  if (!call.may("read-job", wanted->namespace_)) return denied_without("read-job", wanted->namespace_);
   auto page = Page::of(call, Page::Order::newest_first);
   if (!page) return page.error();
   const state::State& state = call.state();

@@ -136,7 +136,7 @@ Outcome job_revert(Call& call) {
     if (std::cmp_not_equal(*enforced, current->version))
       return failure(500, fmt::format("Current job has version {}; enforcing version {}", current->version, *enforced));
   }
-  if (!volumes::may_use_volumes(call, **wanted)) return permission_denied();
+  if (!volumes::may_use_volumes(call, **wanted)) return denied_without(volumes::missing_capability(call, **wanted));
   const auto warnings = admit_job(call, **wanted);
   if (!warnings) return warnings.error();
   if (auto writing = write_gateway_entries(call, **wanted)) return std::move(*writing);

@@ -101,7 +101,7 @@ std::expected<model::Job, Outcome> job_in(const Call& call, json::object& body, 
     return std::unexpected(ToRegion{region});
   std::string namespace_ = first_named(call.query.get("namespace"), *asked_namespace, in_job("Namespace"));
   if (namespace_.empty()) namespace_ = model::default_namespace;
-  if (!call.may(needed, namespace_)) return std::unexpected(permission_denied());
+  if (!call.may(needed, namespace_)) return std::unexpected(denied_without(needed.name(), namespace_));
   auto job = job_of_json(std::move(*const_cast<json::value*>(given)));
   if (!job) return std::unexpected(failure(400, job.error()));
   if (!call.id.empty() && call.id != job->id) return std::unexpected(failure(400, "Job ID does not match name"));
@@ -156,11 +156,12 @@ void warn_of_memory_max(const state::State& state, const model::Job& job, std::v
 std::expected<Intake, Outcome> checked_job(const Call& call, json::object& body, acl::NamespaceCapability needed) {
   auto job = job_in(call, body, needed);
   if (!job) return std::unexpected(std::move(job.error()));
-  if (needed.name() == "register-job" && !volumes::may_use_volumes(call, *job))
-    return std::unexpected(permission_denied());
+  const std::string missing = volumes::missing_capability(call, *job);
+  if (needed.name() == "register-job" && !missing.empty()) return std::unexpected(denied_without(missing));
   if (job->id.empty()) return std::unexpected(failure(400, "Job ID hasn't been provided"));
   auto warnings = admit_job(call, *job);
   if (!warnings) return std::unexpected(std::move(warnings.error()));
+  if (!missing.empty()) warnings->push_back("this token cannot run the job, which needs " + missing);
   keep_if_equivalent(*job, call.state().job(job->namespace_, job->id).get());
   return Intake{std::move(*job), std::move(*warnings)};
 }

@@ -151,7 +151,7 @@ Outcome namespaces_list(Call& call) {
 }
 
 Outcome namespace_read(Call& call) {
-  if (!call.identity.rights->in_namespace(call.id).may_anything()) return permission_denied();
+  if (!call.identity.rights->in_namespace(call.id).may_anything()) return denied_without("any capability", call.id);
   const auto found = call.state().find_namespace(call.id);
   const std::uint64_t index = found != nullptr ? found->modify_index : index_of_namespaces(call);
   return read(call, index, {watch::row<state::Namespaces>(call.id)}, [&] {

@@ -95,7 +95,7 @@ Outcome node_pool_write(Call& call) {
   auto pool = describe::from_json<model::NodePool>(*body);
   if (!pool) return failure(400, pool.error().text());
   if (!call.id.empty() && pool->name != call.id) return failure(400, "Node pool name does not match request path");
-  if (!call.identity.rights->in_node_pool(pool->name).may("write")) return permission_denied();
+  if (!call.identity.rights->in_node_pool(pool->name).may("write")) return denied_without("node-pool:write");
   if (const std::string why = refusal_of(*pool); !why.empty())
     return failure(400, fmt::format("invalid node pool \"{}\": {}", pool->name, why));
   if (model::is_built_in_pool(pool->name))

@@ -69,7 +69,7 @@ Outcome nodes_list(Call& call) { return list_nodes(call, id_prefix(call), model:
 Outcome node_pool_nodes(Call& call) {
   // Of the pool's name, or of the nodes' ids?
   if (!call.query.get("prefix").empty()) return failure(400, "prefix argument not allowed");
-  if (!call.identity.rights->on_nodes().may("read")) return permission_denied();
+  if (!call.identity.rights->on_nodes().may("read")) return denied_without("node:read");
   return list_nodes(call, "", call.id);
 }
 

@@ -36,7 +36,7 @@ std::expected<RebalancedJobs, Answer> named_jobs_to_rebalance(const Call& call, 
 }
 
 std::expected<scheduler::RebalancePlan, Answer> requested_rebalance(const Call& call, const json::object& body) {
-  if (!call.may("read-job", call.namespace_())) return std::unexpected(permission_denied());
+  if (!call.may("read-job", call.namespace_())) return std::unexpected(denied_without("read-job", call.namespace_()));
   // A misspelt "Jobs" must not rebalance everything.
   for (const auto& given : body)
     if (&given.value() != member(body, "Jobs") && &given.value() != member(body, "PlanID"))

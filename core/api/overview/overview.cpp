@@ -209,7 +209,7 @@ class JobSelection {
 
 Outcome cluster_overview(Call& call) {
   if (!call.may("read-job", call.namespace_()) && !call.identity.rights->on_nodes().may("read"))
-    return permission_denied();
+    return denied_without("read-job or node:read");
   return read_whole_state(call, [&](std::uint64_t /*index*/) { return overview_answer(call); });
 }
 

@@ -176,9 +176,9 @@ std::expected<JobChange, Answer> job_change_in(const Call& call, const boost::js
   if (!kind->required.empty() && member(item.get_object(), kind->required) == nullptr)
     return std::unexpected(failure(400, fmt::format("the action \"{}\" needs {}", kind->action, kind->required)));
   if (!call.may("read-job", change->namespace_) || !call.may(kind->needs, change->namespace_))
-    return std::unexpected(permission_denied());
+    return std::unexpected(denied_without(fmt::format("read-job and {}", kind->needs.name()), change->namespace_));
   if (kind->action == "rerun" && !call.may("deregister-job", change->namespace_))
-    return std::unexpected(permission_denied());
+    return std::unexpected(denied_without("deregister-job", change->namespace_));
   return change;
 }
 

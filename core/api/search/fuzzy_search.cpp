@@ -268,7 +268,7 @@ Outcome fuzzy_search(Call& call) {
     return failure(400, fmt::format("context must be one of [all allocs deployment evals host_volumes jobs "
                                     "namespaces node_pools nodes plugins scaling_policy vars volumes]; got \"{}\"",
                                     *wanted));
-  return may ? search.answer() : permission_denied();
+  return may ? search.answer() : denied_without("read access to what it searches");
 }
 
 }  // namespace core::api

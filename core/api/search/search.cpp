@@ -140,7 +140,7 @@ Outcome search(Call& call) {
                                     *wanted));
   if (std::none_of(contexts.begin(), contexts.end(),
                    [&](const Context& context) { return is_wanted(context) && is_allowed(context); }))
-    return permission_denied();
+    return denied_without("read access to what it searches");
   json::object matches;
   json::object truncations;
   std::uint64_t index = 0;

@@ -113,7 +113,8 @@ Outcome variables_list(Call& call) {
 
 Outcome variable_read(Call& call) {
   const std::string namespace_ = call.namespace_();
-  if (!may_use_variable(call, "read", namespace_, call.id)) return failure(403, "Permission denied");
+  if (!may_use_variable(call, "read", namespace_, call.id))
+    return denied_without("variables:read on this path", namespace_);
   const std::string key = state::pair_key(namespace_, call.id);
   const auto variable = call.state().row<Variables>(key);
   const std::uint64_t index = variable != nullptr ? variable->modify_index : call.state().table_index(Table::variables);

@@ -238,7 +238,8 @@ Outcome variable_write(Call& call) {
   auto wanted = wanted_variable(call);
   if (!wanted) return wanted.error();
   if (operations == 0 && wanted->items.empty()) return failure(400, "variable missing required Items object");
-  if (!may_use_variable(call, "write", wanted->namespace_, wanted->path)) return failure(403, "Permission denied");
+  if (!may_use_variable(call, "write", wanted->namespace_, wanted->path))
+    return denied_without("variables:write on this path", wanted->namespace_);
   if (renews) return renew_lock(call, *wanted);
   if (acquires) return acquire_lock(call, std::move(*wanted));
   if (releases) return release_lock(call, *wanted);
@@ -262,7 +263,8 @@ Outcome variable_delete(Call& call) {
   WantedVariable wanted;
   wanted.namespace_ = call.namespace_();
   wanted.path = call.id;
-  if (!may_use_variable(call, "destroy", wanted.namespace_, wanted.path)) return failure(403, "Permission denied");
+  if (!may_use_variable(call, "destroy", wanted.namespace_, wanted.path))
+    return denied_without("variables:destroy on this path", wanted.namespace_);
   const bool compares = !call.query.get("cas").empty();
   if (compares) {
     const auto index = call.query.number("cas", 0);

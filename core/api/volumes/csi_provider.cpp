@@ -116,14 +116,14 @@ Outcome list_snapshots(Call& call) {
 }
 
 Outcome create_snapshots(Call& call) {
-  if (!may_read_plugins(call)) return permission_denied();
+  if (!may_read_plugins(call)) return denied_without("plugin:read");
   auto wanted = body_member<std::vector<CsiSnapshot>>(call, "Snapshots");
   if (!wanted) return wanted.error();
   return next_snapshot(call, std::make_shared<const std::vector<CsiSnapshot>>(std::move(*wanted)), {});
 }
 
 Outcome delete_snapshot(Call& call) {
-  if (!may_read_plugins(call)) return permission_denied();
+  if (!may_read_plugins(call)) return denied_without("plugin:read");
   const auto plugin =
       controller_with(call, call.query.get("plugin_id"), &model::CsiControllerInfo::supports_create_delete_snapshot,
                       "plugin does not support snapshot");

@@ -209,13 +209,13 @@ Outcome next_volume(Call& call, const SharedBatch& batch) {
 }
 
 Outcome write_csi_volumes(Call& call, bool creates) {
-  if (!may_read_plugins(call)) return permission_denied();
+  if (!may_read_plugins(call)) return denied_without("plugin:read");
   auto given = body_member<std::vector<CsiVolume>>(call, "Volumes");
   if (!given) return given.error();
   if (given->empty()) return failure(500, "missing volume definition");
   for (CsiVolume& volume : *given) {
     if (volume.namespace_.empty()) volume.namespace_ = call.namespace_();
-    if (!call.may("csi-write-volume", volume.namespace_)) return permission_denied();
+    if (!call.may("csi-write-volume", volume.namespace_)) return denied_without("csi-write-volume", volume.namespace_);
     if (std::string why = why_invalid(call.state(), volume); !why.empty()) return failure(500, std::move(why));
   }
   return next_volume(call, std::make_shared<Batch>(Batch{creates, std::move(*given)}));

@@ -19,7 +19,7 @@ Outcome csi_deregister(Call& call) {
 }
 
 Outcome csi_delete(Call& call) {
-  if (!may_read_plugins(call)) return permission_denied();
+  if (!may_read_plugins(call)) return denied_without("plugin:read");
   const auto volume = call.state().row<state::CsiVolumes>(state::pair_key(call.namespace_(), call.id));
   if (volume == nullptr) return failure(500, "volume not found: " + call.id);
   if (!volume->claims.empty()) return failure(500, "volume in use: " + call.id);
@@ -35,7 +35,7 @@ Outcome csi_delete(Call& call) {
 // there are no claims, the handler calls the controller plugin, in case there is an attachment that the state does not
 // record.
 Outcome csi_detach(Call& call) {
-  if (!may_read_plugins(call)) return permission_denied();
+  if (!may_read_plugins(call)) return denied_without("plugin:read");
   const std::string node_id = stored_id(call.query.get("node"));
   if (node_id.empty()) return failure(400, "detach requires node ID");
   const std::string key = state::pair_key(call.namespace_(), call.id);

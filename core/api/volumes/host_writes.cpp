@@ -164,7 +164,7 @@ Outcome write_host_volume(Call& call, VolumeOperation operation, acl::NamespaceC
   if (!given) return given.error();
   DynamicHostVolume volume = given->value_or(DynamicHostVolume{});
   if (volume.namespace_.empty()) volume.namespace_ = call.namespace_();
-  if (!call.may(needed, volume.namespace_)) return permission_denied();
+  if (!call.may(needed, volume.namespace_)) return denied_without(needed.name(), volume.namespace_);
   if (!*given) return failure(500, "missing volume definition");
 
   const bool creates = operation == VolumeOperation::create_host_volume;

@@ -58,7 +58,7 @@ Outcome list_host_volumes(Call& call) {
 
 Outcome list_csi_volumes(Call& call) {
   call.shows = acl::NamespaceCapability("csi-list-volume");
-  if (!call.may(call.shows, call.namespace_())) return permission_denied();
+  if (!call.may(call.shows, call.namespace_())) return denied_without(call.shows.name(), call.namespace_());
   const std::string node_id = call.query.get("node_id");
   const auto wanted = [&](const model::CsiVolume& volume) {
     if (!call.query.has("type")) return false;  // as in Nomad, the list is empty without `type`
@@ -128,7 +128,7 @@ Outcome csi_read(Call& call) {
 
 Outcome list_plugins(Call& call) {
   const bool wants_csi = call.query.get("type") == "csi";  // "csi" is the only plugin type
-  if (wants_csi && !call.identity.rights->on_plugins().may("list")) return permission_denied();
+  if (wants_csi && !call.identity.rights->on_plugins().may("list")) return denied_without("plugin:list");
   return read_tables(call, {Table::nodes, Table::jobs, Table::job_summaries}, [&] {
     json::array out;
     for (const auto& [id, plugin] : state::csi_plugins(call.state()))
@@ -138,7 +138,7 @@ Outcome list_plugins(Call& call) {
 }
 
 Outcome plugin_read(Call& call) {
-  if (!may_read_plugins(call)) return permission_denied();
+  if (!may_read_plugins(call)) return denied_without("plugin:read");
   return read_tables(call, {Table::nodes, Table::jobs, Table::job_summaries}, [&] {
     const auto plugin = state::csi_plugin(call.state(), call.id);
     if (!plugin) return failure(404, "plugin not found");

@@ -44,29 +44,38 @@ constexpr Route volume_routes[] = {
      Waits::for_a_change},
 };
 
-bool may_mount(const Call& call, const model::Job& job, const model::VolumeRequest& volume, bool propagates) {
+std::string missing_to_mount(const Call& call, const model::Job& job, const model::VolumeRequest& volume,
+                             bool propagates) {
   const auto on_host = call.identity.rights->on_host_volume(volume.source);
-  if (propagates && !on_host.may("mount-readwrite")) return false;
-  if (volume.type == "csi") return call.may("csi-mount-volume", job.namespace_) && may_read_plugins(call);
-  return on_host.may("mount-readwrite") || (volume.read_only && on_host.may("mount-readonly"));
+  const std::string where = " on host volume \"" + volume.source + '"';
+  if (propagates && !on_host.may("mount-readwrite")) return "mount-readwrite" + where;
+  if (volume.type == "csi") {
+    if (!call.may("csi-mount-volume", job.namespace_)) return "csi-mount-volume";
+    return may_read_plugins(call) ? "" : "plugin:read";
+  }
+  if (on_host.may("mount-readwrite") || (volume.read_only && on_host.may("mount-readonly"))) return "";
+  return (volume.read_only ? "mount-readonly" : "mount-readwrite") + where;
 }
 
 }  // namespace
 
 std::span<const Route> routes() { return volume_routes; }
 
-bool may_use_volumes(const Call& call, const model::Job& job) {
+bool may_use_volumes(const Call& call, const model::Job& job) { return missing_capability(call, job).empty(); }
+
+std::string missing_capability(const Call& call, const model::Job& job) {
   for (const model::TaskGroup& group : job.task_groups) {
     std::set<std::string> propagating;
     for (const model::Task& task : group.tasks) {
-      if (task.csi_plugin_config && !call.may("csi-register-plugin", job.namespace_)) return false;
+      if (task.csi_plugin_config && !call.may("csi-register-plugin", job.namespace_)) return "csi-register-plugin";
       for (const model::VolumeMount& mount : task.volume_mounts)
         if (mount.propagation_mode == "bidirectional") propagating.insert(mount.volume);
     }
     for (const auto& [alias, volume] : group.volumes)
-      if (!may_mount(call, job, volume, propagating.contains(alias))) return false;
+      if (std::string missing = missing_to_mount(call, job, volume, propagating.contains(alias)); !missing.empty())
+        return missing;
   }
-  return true;
+  return "";
 }
 
 }  // namespace core::api::volumes

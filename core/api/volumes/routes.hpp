@@ -10,6 +10,8 @@ std::span<const Route> routes();
 
 /// Whether the caller may submit a job that mounts these volumes and runs these plugins.
 bool may_use_volumes(const Call& call, const model::Job& job);
+/// Returns the first capability for which may_use_volumes() is false, or "".
+std::string missing_capability(const Call& call, const model::Job& job);
 
 // reads.cpp
 Outcome list_volumes(Call& call);

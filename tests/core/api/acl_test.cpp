@@ -96,7 +96,7 @@ TEST_F(Acl, AJobNamesTheTokenThatLastChangedIt) {
 TEST_F(Acl, NobodyMayDoAnythingWithoutAToken) {
   token.clear();
   EXPECT_EQ(get("/v1/jobs").status, 403);
-  EXPECT_EQ(get("/v1/jobs").body, "Permission denied");
+  EXPECT_EQ(get("/v1/jobs").body, R"(Permission denied: this request needs list-jobs in namespace "default")");
   EXPECT_EQ(get("/v1/agent/health").status, 200);
   token = "7f4fd1ca-2a7c-4a6c-9d5c-0e6ae0b1a8f2";
   EXPECT_EQ(get("/v1/jobs").body, "Permission denied: ACL token not found");
