@@ -4,17 +4,13 @@
 #include <algorithm>
 #include <set>
 
+#include "core/model/volume_capability.hpp"
+
 namespace core::scheduler {
 namespace {
 
 bool offers(const model::DynamicHostVolume& volume, const model::VolumeRequest& request) {
-  const std::string_view usual = request.read_only ? "single-node-reader-only" : "single-node-writer";
-  const std::string_view access = request.access_mode.empty() ? usual : request.access_mode;
-  const std::string_view attachment =
-      request.attachment_mode.empty() ? std::string_view("file-system") : request.attachment_mode;
-  return std::ranges::any_of(volume.requested_capabilities, [&](const model::VolumeCapability& one) {
-    return one.access_mode == access && one.attachment_mode == attachment;
-  });
+  return model::has_capability(volume, model::capability_for(request));
 }
 
 bool is_in_reach(const model::CsiVolume& volume, const model::CsiNodeInfo& node) {

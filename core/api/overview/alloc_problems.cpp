@@ -44,11 +44,17 @@ CauseFacts check_facts(const model::Allocation& alloc) {
   return {.reason = "check", .service = worst_check(alloc).service, .check = worst_check(alloc).check};
 }
 
+// A check without a name gets one that repeats its service.
+std::string check_words(const std::string& check, const std::string& service) {
+  if (check == fmt::format("service: \"{}\" check", service)) return fmt::format("check of service \"{}\"", service);
+  return fmt::format(R"(check "{}" of service "{}")", check, service);
+}
+
 Problem check_problem(const model::Allocation& alloc) {
   const model::UnhealthyCheck& worst = worst_check(alloc);
   return alloc_problem(alloc, {"check-failing", "A check fails", "",
-                               fmt::format(R"(Group "{}" is running, but the check "{}" of service "{}" {}.)",
-                                           alloc.task_group, worst.check, worst.service,
+                               fmt::format(R"(Group "{}" is running, but the {} {}.)", alloc.task_group,
+                                           check_words(worst.check, worst.service),
                                            worst.pending    ? "has not passed since its task started"
                                            : worst.flapping ? "fails now and then"
                                                             : "fails"),
@@ -99,8 +105,7 @@ TaskCause unhealthy_cause(const model::Allocation& alloc) {
       if (waited_for_checks(alloc)) out.facts.reason = "check";
     }
   if (!out.facts.check.empty())
-    out.text =
-        fmt::format(R"(The check "{}" of service "{}" did not pass in time.)", out.facts.check, out.facts.service);
+    out.text = fmt::format("The {} did not pass in time.", check_words(out.facts.check, out.facts.service));
   return out;
 }
 
@@ -176,8 +181,8 @@ std::optional<Problem> AllocJudge::deployment_problem(const model::Allocation& a
   if (call_.now.wall < started + needed + health_report_grace) return std::nullopt;
   TaskCause cause{"unhealthy", "Deployment is stuck", "", "", started.unix_ns, check_facts(alloc)};
   const std::string what = cause.facts.check.empty() ? "it has not been healthy"
-                                                     : fmt::format(R"(the check "{}" of service "{}" has not passed)",
-                                                                   cause.facts.check, cause.facts.service);
+                                                     : fmt::format("the {} has not passed",
+                                                                   check_words(cause.facts.check, cause.facts.service));
   cause.text = fmt::format("Group \"{}\" is running, but {} continuously for {}.", alloc.task_group, what,
                            describe::duration_text(needed));
   return as_warning(alloc_problem(alloc, std::move(cause)));

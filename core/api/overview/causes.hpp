@@ -51,6 +51,7 @@ struct CauseFacts {
   std::string deployment_id{};
   std::optional<std::int64_t> failed_version{};
   std::vector<std::string> alloc_ids{};  // the failed allocations of a reverted version
+  std::string log_task{};                // for a problem of a whole group, the task whose log may have the cause
 };
 
 // placement_causes.cpp
@@ -78,6 +79,8 @@ struct TaskCause {
   CauseFacts facts{};
 };
 
+/// The words with which a cause names the variable that a task waits for.
+std::string variable_need(std::string_view path);
 /// Returns the current problem of a task in this allocation, or nullopt if all tasks are running or starting normally.
 /// Tasks are considered in the order in which they start, so a prestart task is named before those that wait for it.
 std::optional<TaskCause> task_cause(const model::Allocation& alloc, WallTime now);

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/api/overview/causes.hpp"
+#include "core/model/consul_wish.hpp"
 #include "core/model/serving.hpp"
 #include "core/scheduler/cluster.hpp"
 #include "core/state/shortlists.hpp"
@@ -157,6 +158,16 @@ std::optional<ClusterFacts::Room> ClusterFacts::room_for(const model::Job& job) 
     raise_to(out->most_free, room.most_free);
   }
   return out;
+}
+
+bool ClusterFacts::has_consul() {
+  if (has_consul_) return *has_consul_;
+  bool found = false;
+  call_.state().nodes("", [&](const state::Ref<model::Node>& node) {
+    found = node->attributes.contains(model::consul_attribute);
+    return !found && spend_on_row(call_.budget);
+  });
+  return has_consul_.emplace(found);
 }
 
 }  // namespace core::api

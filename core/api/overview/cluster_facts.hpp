@@ -62,6 +62,8 @@ class ClusterFacts {
   std::string outage_text(const model::Allocation& alloc);
   /// Whether an allocation of the job has not ended, and its node is down, disconnected or gone.
   bool has_unreachable_allocs(const model::Job& job);
+  /// Whether any client has found Consul.
+  bool has_consul();
 
  private:
   using Place = std::pair<std::string_view, std::string_view>;  // node pool and datacenter
@@ -79,6 +81,7 @@ class ClusterFacts {
   std::map<Place, std::vector<const model::Node*>> withdrawn_nodes_;  // filled with `rooms_`
   std::size_t nodes_returned_ = 0;
   std::optional<std::set<std::pair<std::string_view, std::string_view>>> unreachable_jobs_;  // namespace and ID
+  std::optional<bool> has_consul_;
 };
 
 }  // namespace core::api

@@ -8,6 +8,7 @@
 
 #include "core/api/overview/alloc_problems.hpp"
 #include "core/api/overview/deployment_problems.hpp"
+#include "core/api/overview/tested_causes.hpp"
 #include "core/api/overview/unplaced.hpp"
 #include "core/api/overview/waits.hpp"
 #include "core/scheduler/roster.hpp"
@@ -42,6 +43,8 @@ class Diagnosis {
     if (deployment_ != nullptr)
       if (auto problem = deployment_state_problem(job_, *deployment_)) out_.problems.push_back(std::move(*problem));
     if (auto problem = revert_problem(call_, job_)) out_.problems.push_back(std::move(*problem));
+    for (Problem& problem : out_.problems) test_task_cause(call_, problem);
+    find_unregistered();
     link_consequences();
     for (Problem& problem : out_.problems)
       if (problem.kind == "crash-loop" && job_.runs_to_completion() && job_.status == model::JobStatus::dead)
@@ -125,6 +128,13 @@ class Diagnosis {
             fmt::format("Evaluation {:.8} failed, and will be repeated: {}.", failed->id, failed->status_description),
             retry.create_time));
     }
+  }
+
+  void find_unregistered() {
+    if (out_.running == 0) return;
+    for (const model::TaskGroup& group : job_.task_groups)
+      if (auto problem = unregistered_service(cluster_, job_, group))
+        return out_.problems.push_back(std::move(*problem));
   }
 
   void note_lost(const model::Allocation& alloc) {
@@ -221,6 +231,7 @@ class Diagnosis {
         std::ranges::any_of(out_.problems, is_revert))
       return "degraded";
     if (deployment_ != nullptr && deployment_->active()) return "deploying";
+    if (std::ranges::count(out_.problems, "service-unregistered", &Problem::kind) > 0) return "degraded";
     if (job_.status == model::JobStatus::dead) return job_.is_service() ? "stopped" : "complete";
     return is_short_of_instances() ? "starting" : "healthy";
   }
@@ -229,7 +240,8 @@ class Diagnosis {
     if (out_.health == "failing" && job_.status == model::JobStatus::dead) return "failed";
     if (out_.health != "degraded" || out_.failing > 0 || std::ranges::any_of(out_.problems, &Problem::is_critical))
       return out_.health;
-    return std::ranges::any_of(out_.problems, is_revert) ? "reverted" : "unstable";
+    if (std::ranges::any_of(out_.problems, is_revert)) return "reverted";
+    return std::ranges::any_of(out_.problems, is_unstable) ? "unstable" : out_.health;
   }
 
   const Call& call_;

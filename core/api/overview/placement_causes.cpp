@@ -133,8 +133,7 @@ Obstacle exclusion(const model::TaskGroup& group, const std::string& key) {
   }
   if (key == "missing compatible host volumes") {
     const std::string names = volume_sources(group, false);
-    return {fmt::format("a host volume ({}) is missing, read-only or in use", names),
-            {.reason = "volume", .advice = "Create the volume on a node, or stop its other writer.", .volume = names}};
+    return {fmt::format("a host volume ({}) is not available", names), {.reason = "volume", .volume = names}};
   }
   if (key.starts_with("CSI ") || key.starts_with("missing CSI "))
     return {fmt::format("a CSI volume is not available ({})", key),

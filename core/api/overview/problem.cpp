@@ -22,10 +22,11 @@ void add_facts(const CauseFacts& facts, boost::json::object& out) {
   using Text = std::pair<const char*, std::string_view>;
   for (const auto& [name, text] :
        {Text{"Reason", facts.reason}, Text{"Advice", facts.advice}, Text{"WaitingTask", facts.waiting_task},
-        Text{"Driver", facts.driver}, Text{"Image", facts.image}, Text{"Variable", facts.variable},
-        Text{"VariableNamespace", facts.variable_namespace}, Text{"Service", facts.service}, Text{"Check", facts.check},
-        Text{"NodePool", facts.node_pool}, Text{"Constraint", facts.constraint}, Text{"Volume", facts.volume},
-        Text{"Dimension", facts.dimension}, Text{"DeploymentID", facts.deployment_id}})
+        Text{"LogTask", facts.log_task}, Text{"Driver", facts.driver}, Text{"Image", facts.image},
+        Text{"Variable", facts.variable}, Text{"VariableNamespace", facts.variable_namespace},
+        Text{"Service", facts.service}, Text{"Check", facts.check}, Text{"NodePool", facts.node_pool},
+        Text{"Constraint", facts.constraint}, Text{"Volume", facts.volume}, Text{"Dimension", facts.dimension},
+        Text{"DeploymentID", facts.deployment_id}})
     if (!text.empty()) out[name] = text;
   for (const auto& [name, number] : {std::pair{"ExitCode", facts.exit_code},
                                      {"Failures", facts.failures},

@@ -85,6 +85,7 @@ Ending ending_at(const TaskView& task, std::size_t exit_at) {
 std::string describe_exit(const model::TaskEvent& exit, const model::TaskEvent* restart, CauseFacts& facts) {
   if (restart != nullptr) {
     facts.reason = "check";
+    facts.advice = "If the task only needs more time to start, raise grace in its check_restart block.";
     facts.check = detail_of(*restart, model::event_detail::failed_check);
     if (facts.check.empty()) return fmt::format("was stopped by a failing check ({})", restart->restart_reason);
     return fmt::format("was stopped by the failing check \"{}\"", facts.check);
@@ -117,6 +118,17 @@ std::optional<TaskCause> exit_cause(const TaskView& task, std::size_t exit_at) {
     out.text += " and was restarted " + counted(static_cast<std::int64_t>(task.state->restarts), "time");
   }
   out.text += '.';
+  if (out.facts.reason == "out-of-memory") {
+    out.title = "Out of memory";
+    const auto& granted = task.alloc->allocated_resources.tasks;
+    if (const auto own = granted.find(*task.name); own != granted.end() && own->second.memory.memory_max_mb >= 0)
+      out.text += fmt::format(" Its limit is {} MiB.",
+                              std::max(own->second.memory.memory_mb, own->second.memory.memory_max_mb));
+  } else if (out.facts.reason == "exit" && exit.exit_code == 0) {
+    out.facts.advice =
+        "This task must keep running, so any exit is a failure. If the program goes into the background, "
+        "make it stay in the foreground. If it is meant to finish, run it in a batch job.";
+  }
   return out;
 }
 
@@ -154,14 +166,13 @@ TaskCause template_wait(const TaskView& task, const model::TaskEvent& event) {
   CauseFacts& facts = out.facts;
   facts.variable = detail_of(event, model::event_detail::missing_variable);
   const std::string missing = detail_of(event, model::event_detail::missing);
-  std::string need = missing.empty() ? "a template is waiting: " + event.display_message
-                                     : "a template needs data that does not exist: " + missing;
+  std::string need =
+      missing.empty() ? "a template is waiting: " + event.display_message : "a template is waiting for " + missing;
   facts.reason = facts.variable.empty() ? "data" : "variable";
   facts.variable_namespace = detail_of(event, model::event_detail::missing_variable_namespace);
   if (!facts.variable.empty()) {
     if (facts.variable_namespace.empty()) facts.variable_namespace = task.alloc->namespace_;
-    need = fmt::format("a template needs the variable \"{}\", which does not exist.", facts.variable);
-    facts.advice = "Create the variable. Waiting tasks then start without further action.";
+    need = variable_need(facts.variable) + '.';
   }
   out.text = fmt::format("{} cannot start: {}", task_subject(task), need);
   facts.shared_key = fmt::format("template\n{}\n{}\n{}", task.alloc->namespace_, facts.variable_namespace, need);
@@ -217,6 +228,8 @@ bool may_be_in_trouble(const TaskView& task, WallTime now) {
 std::string counted(std::int64_t count, std::string_view noun) {
   return fmt::format("{} {}{}", count, noun, count == 1 ? "" : "s");
 }
+
+std::string variable_need(std::string_view path) { return fmt::format("a template needs the variable \"{}\"", path); }
 
 std::optional<TaskCause> task_cause(const model::Allocation& alloc, WallTime now) {
   const std::vector<TaskView> tasks = tasks_in_start_order(alloc);

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "core/api/overview/tested_causes.hpp"
+
 namespace core::api {
 namespace {
 
@@ -68,6 +70,7 @@ std::optional<Problem> unplaced_problem(const Call& call, ClusterFacts& cluster,
   out.facts = metric ? placement_facts(job, group, *metric, cluster)
                      : CauseFacts{.advice = "Run \"nomad job plan\" to see them again."};
   out.root_key = out.facts.shared_key.empty() ? out.root_key + '\n' + group.name : out.facts.shared_key;
+  if (out.facts.reason == "volume") test_volumes(call, cluster, job, group, out);
   if (const model::Node* const node = metric ? suitable_withdrawn_node(job, group, cluster) : nullptr) {
     out.cause += fmt::format(" Node \"{}\" meets its constraints, but {}.", node->name,
                              node->drain_strategy ? "is draining" : "was drained or marked ineligible");

@@ -142,11 +142,29 @@ void reset_signal_handlers() {
   for (int signal = 1; signal < NSIG; ++signal) ::syscall(SYS_rt_sigaction, signal, by_default, nullptr, mask_bytes);
 }
 
+// The kernel also reports ENOENT if the file exists and its interpreter does not. Returns what to add to that error.
+std::string missing_interpreter(const std::string& command) {
+  const Fd file(::open(command.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  std::string head(128, '\0');
+  const ssize_t size = file ? ::read(file.get(), head.data(), head.size()) : -1;
+  if (size < 2) return "";
+  head.resize(std::min(static_cast<std::size_t>(size), head.find('\n')));
+  if (!head.starts_with("#!")) return ": the file exists, but its dynamic loader cannot be started";
+  head.erase(0, head.find_first_not_of(" \t", 2));
+  head.resize(std::min(head.size(), head.find_first_of(" \t")));
+  if (!head.ends_with('\r')) return ": the script exists, but its interpreter \"" + head + "\" cannot be started";
+  head.pop_back();
+  return ": the script has Windows line endings (CRLF), so it asks for the interpreter \"" + head + "\\r\"";
+}
+
 void Child::execute() {
   std::vector<std::string> argv{command_};
   argv.insert(argv.end(), spec_.args.begin(), spec_.args.end());
   execute_file(command_, std::move(argv), spec_.env);
-  fail("fork/exec " + spec_.command);
+  const int error = errno;
+  const std::string what = "fork/exec " + spec_.command + (error == ENOENT ? missing_interpreter(command_) : "");
+  errno = error;
+  fail(what);
 }
 
 }  // namespace

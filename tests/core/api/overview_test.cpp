@@ -114,8 +114,7 @@ TEST_F(Overview, NamesTheCauseInATasksEvents) {
   model::TaskEvent waiting = event_of("Template", "Missing: kv.block(a), kv.block(b)");
   EXPECT_THAT(cause_of(task(pending, 0, {waiting})), testing::EndsWith("kv.block(a), kv.block(b)"));
   waiting.details[model::event_detail::missing_variable] = "app/db";
-  EXPECT_EQ(cause_of(task(pending, 0, {waiting})),
-            R"(Task "t" cannot start: a template needs the variable "app/db", which does not exist.)");
+  EXPECT_EQ(cause_of(task(pending, 0, {waiting})), R"(Task "t" cannot start: a template needs the variable "app/db".)");
   model::TaskState starved = crashed();
   starved.events[1].details["oom_killed"] = "true";
   EXPECT_THAT(cause_of(starved), testing::HasSubstr("ran out of memory"));

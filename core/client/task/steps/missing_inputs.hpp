@@ -16,6 +16,7 @@ inline model::TaskEvent missing_inputs_event(const std::string& names, std::span
   event.details[model::event_detail::missing] = names;
   for (const templates::Dependency& dependency : awaited) {
     if (dependency.kind != templates::Dependency::Kind::nomad_variable || dependency.may_be_absent) continue;
+    if (!dependency.region.empty()) continue;  // the servers can look only at their own region
     event.details[model::event_detail::missing_variable] = dependency.subject;
     event.details[model::event_detail::missing_variable_namespace] = dependency.name_space;
     break;
