@@ -24,6 +24,7 @@
 #include "core/describe/compare.hpp"
 #include "core/describe/json.hpp"
 #include "core/trust/credentials.hpp"
+#include "io-real/net/authority_end.hpp"
 
 namespace agent::config {
 namespace {
@@ -38,6 +39,10 @@ bool is_secret(std::string name) {
       "submissionurl", "apikey", "accesskey", "privatekey", "passphrase", "credentials", "credential",
       "passwd",        "pass",   "pwd",       "passwords",  "tokens",     "secrets",     "apikeys"};
   return std::ranges::any_of(ends, [&](std::string_view end) { return name.ends_with(end); });
+}
+
+core::WallTime ca_end(const TlsConfig& tls) {
+  return tls.http || tls.rpc ? io_real::net::authority_end(tls.ca_file, tls.cert_file) : core::WallTime{};
 }
 
 // Hides the password of "SCHEME://USER:PASSWORD@HOST".
@@ -314,6 +319,7 @@ core::agent::Config core_config(const AgentConfig& config, const Addresses& addr
   out.log_level = log_level(config.log_level).value_or(core::world::LogLevel::info);
   out.rpc_tls = rpc_tls(config.tls);
   out.certificate_ends = config.managed ? core::WallTime{} : certificate_end(config.tls);
+  out.ca_ends = ca_end(config.tls);
   for (const auto& [name, value] : config.http_api_response_headers)
     if (boost::urls::grammar::ci_is_equal(name, "Access-Control-Allow-Origin")) out.allowed_origin = value;
   out.rpc_handshake_timeout = config.limits.rpc_handshake_timeout.value_or(5s);
@@ -364,8 +370,9 @@ core::world::Reloaded reloaded(const AgentConfig& config, core::world::LogLevel 
           .rpc_tls = rpc_tls(config.tls),
           .api_tls = own_client(config.tls),
           .certificate_ends = config.managed ? core::WallTime{} : certificate_end(config.tls),
-          .settings = core::world::ReloadedSettings{server.schedulers.count, server.schedulers.enabled,
-                                                    config.client.meta, ""}};
+          .settings =
+              core::world::ReloadedSettings{server.schedulers.count, server.schedulers.enabled, config.client.meta, ""},
+          .ca_ends = ca_end(config.tls)};
 }
 
 boost::json::value shown_config(const AgentConfig& config, const Addresses& addresses) {

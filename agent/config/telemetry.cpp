@@ -93,6 +93,7 @@ core::telemetry::Config telemetry_config(const TelemetryConfig& block) {
   out.dispatched_job_summaries = !block.disable_dispatched_job_summary_metrics;
   out.rpc_identity_labels = !block.disable_rpc_rate_metrics_labels;
   out.hooks = !block.disable_allocation_hook_metrics;
+  out.problem_interval = block.problem_interval.value_or(Duration{});
   out.task_metadata = block.include_alloc_metadata_in_metrics;
   out.metadata_keys = block.allowed_metadata_keys_in_metrics;
   return out;

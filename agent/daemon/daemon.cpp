@@ -347,6 +347,7 @@ int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
   if (core_config.client) add_metadata_url(core_config.client->instance);
   core_config.discovery_environment = discovery_environment(core_config.retry_join);
   core_config.telemetry.process = true;
+  core_config.telemetry.problem_interval = config.telemetry.problem_interval.value_or(std::chrono::seconds(15));
   if (!config.telemetry.use_node_name) core_config.telemetry.host = host_name();
   core_config.shown = config::shown_config(config, plan.addresses);
   auto recorder = Recorder::open(plan.setup.record, core_config, plan.chance.seed,

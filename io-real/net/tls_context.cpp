@@ -4,6 +4,7 @@
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
 
+#include <openssl/x509v3.h>
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -16,6 +17,7 @@
 #include <utility>
 
 #include "io-real/net/authorities.hpp"
+#include "io-real/net/authority_end.hpp"
 #include "io-real/net/go_error.hpp"
 
 namespace io_real::net {
@@ -164,18 +166,41 @@ std::string check_min_version(const std::string& version) {
   return version_number(version) != 0 ? "" : "unsupported TLS version \"" + version + "\"";
 }
 
-core::WallTime certificate_end(const std::string& cert_file) {
-  BIO* const file = ::BIO_new_file(cert_file.c_str(), "r");
-  X509* const certificate = file == nullptr ? nullptr : ::PEM_read_bio_X509(file, nullptr, nullptr, nullptr);
-  core::WallTime out;
-  std::tm end{};
-  if (certificate != nullptr && ::ASN1_TIME_to_tm(::X509_get0_notAfter(certificate), &end) == 1) {
-    // Clamp dates such as the year 9999, which overflow a nanosecond timestamp.
-    constexpr std::int64_t latest = std::numeric_limits<std::int64_t>::max() / std::nano::den;
-    out.unix_ns = std::min<std::int64_t>(::timegm(&end), latest) * std::nano::den;
-  }
-  ::X509_free(certificate);
+namespace {
+
+using OwnedCertificate = std::unique_ptr<X509, decltype(&::X509_free)>;
+
+std::vector<OwnedCertificate> certificates_in(const std::string& path) {
+  std::vector<OwnedCertificate> out;
+  BIO* const file = ::BIO_new_file(path.c_str(), "r");
+  while (X509* const one = file == nullptr ? nullptr : ::PEM_read_bio_X509(file, nullptr, nullptr, nullptr))
+    out.emplace_back(one, &::X509_free);
   ::BIO_free(file);
+  ::ERR_clear_error();
+  return out;
+}
+
+core::WallTime expiry_of(const X509& certificate) {
+  std::tm end{};
+  if (::ASN1_TIME_to_tm(::X509_get0_notAfter(&certificate), &end) != 1) return {};
+  // Clamp dates such as the year 9999, which overflow a nanosecond timestamp.
+  constexpr std::int64_t latest = std::numeric_limits<std::int64_t>::max() / std::nano::den;
+  return {std::min<std::int64_t>(::timegm(&end), latest) * std::nano::den};
+}
+
+}  // namespace
+
+core::WallTime certificate_end(const std::string& cert_file) {
+  const auto chain = certificates_in(cert_file);
+  return chain.empty() ? core::WallTime{} : expiry_of(*chain.front());
+}
+
+core::WallTime authority_end(const std::string& ca_file, const std::string& cert_file) {
+  const auto chain = certificates_in(cert_file);
+  core::WallTime out;
+  for (const OwnedCertificate& authority : certificates_in(ca_file))
+    for (const OwnedCertificate& one : chain)
+      if (::X509_check_issued(authority.get(), one.get()) == X509_V_OK) out = std::max(out, expiry_of(*authority));
   ::ERR_clear_error();
   return out;
 }

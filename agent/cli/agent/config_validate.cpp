@@ -18,6 +18,9 @@ void warn_of_missing_files(Call& call, const config::AgentConfig& settings) {
     call.warn("WARNING: an agent would not start on this machine: " + why);
   };
   if (const auto tls = config::read_tls(settings.tls); !tls) warn(tls.error());
+  if (const core::WallTime end = config::certificate_end(settings.tls); end.is_set() && end.unix_ns <= call.io().now())
+    call.warn(
+        fmt::format("WARNING: the certificate {} has expired, so other agents will reject it", settings.tls.cert_file));
   if (!settings.client.enabled) return;
   for (const auto& [name, volume] : settings.client.host_volume)
     if (std::error_code error; !std::filesystem::exists(volume.path, error) && !error)

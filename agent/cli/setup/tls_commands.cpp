@@ -15,6 +15,7 @@ namespace {
 
 constexpr std::int64_t authority_days = 1825;
 constexpr std::int64_t certificate_days = 365;
+constexpr std::int64_t seconds_a_day = 86'400;
 constexpr int for_all_to_read = 0644;
 constexpr int for_its_owner = 0600;
 
@@ -169,6 +170,10 @@ int tls_cert_create(Call& call) {
         "==> WARNING: anyone with a server certificate and its key can act as a server, and read or\n    change all "
         "cluster state. Keep both only on servers, and protect them like the CA key.");
   call.output(fmt::format("==> Using CA file {} and CA key {}", ca, ca_key));
+  if (const auto info = read_certificate(*authority);
+      info && (info->expires_unix - call.io().now() / std::nano::den) / seconds_a_day < wanted.days - 1)
+    call.warn(fmt::format("==> WARNING: the CA expires at {}, and the certificate stops working with it.",
+                          go_time(info->expires_unix)));
   const auto made = make_certificate(wanted, {std::move(*authority), std::move(*signer)});
   if (!made) return call.fail(made.error());
   return save(call, *made,

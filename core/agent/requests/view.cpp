@@ -9,6 +9,7 @@
 #include "core/client/services/check.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/machine_warnings.hpp"
 #include "core/server/membership/membership.hpp"
 
 namespace core::agent {
@@ -164,9 +165,13 @@ class Views::View final : public api::View {
     if (server_ == nullptr || server_->gossip() == nullptr) return out;
     for (const gossip::Member& member : server_->gossip()->members()) {
       const bool has_failed = member.status == gossip::MemberStatus::failed;
-      if (!has_failed && !member.tags().contains(server::impairment_tag)) continue;
+      const bool is_working = !has_failed && !member.tags().contains(server::impairment_tag);
+      std::map<std::string, std::string> warnings;
+      for (const char* const key : model::machine_warning::all)
+        if (const auto tag = member.tags().find(key); tag != member.tags().end()) warnings.insert(*tag);
+      if (is_working && warnings.empty()) continue;
       if (const auto found = server::server_of(member); found && found->region == region() && !found->gone())
-        out.push_back({found->name, has_failed ? "" : found->impairment});
+        out.push_back({found->name, has_failed ? "" : found->impairment, is_working, std::move(warnings)});
     }
     return out;
   }

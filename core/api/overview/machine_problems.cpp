@@ -1,6 +1,14 @@
 #include "core/api/overview/machine_problems.hpp"
 
+#include <algorithm>
+#include <charconv>
+#include <set>
+#include <utility>
+
 #include <fmt/core.h>
+
+#include "core/describe/text.hpp"
+#include "core/model/machine_warnings.hpp"
 
 namespace core::api {
 namespace {
@@ -8,6 +16,93 @@ namespace {
 constexpr const char* disk_advice =
     "Check the free space and the health of the disk with its data directory, and its limit of open files. It recovers "
     "by itself once it can write.";
+
+namespace warning = model::machine_warning;
+
+constexpr Duration urgent_expiry = 7 * 24h;
+
+WallTime time_in_warning(std::string_view seconds) {
+  std::uint32_t number = 0;
+  std::from_chars(seconds.data(), seconds.data() + seconds.size(), number);
+  return {std::int64_t{number} * std::nano::den};
+}
+
+std::string warning_of(const model::Node& node, const char* key) {
+  const auto found = node.attributes.find(std::string(warning::attribute_prefix) + key);
+  return found != node.attributes.end() ? std::string(found->second) : "";
+}
+
+Problem expiry_problem(const std::string& machine, bool is_ca, WallTime end, WallTime now) {
+  const bool is_over = end <= now;
+  const std::string when = fmt::format("{} at {}", is_over ? "expired" : "expires", describe::wall_time_text(end));
+  Problem out{.is_critical = end - now < urgent_expiry, .time = is_over ? end.unix_ns : 0};
+  if (is_ca) {
+    out.kind = is_over ? "ca-expired" : "ca-expiring";
+    out.title = is_over ? "CA has expired" : "CA expires soon";
+    out.cause = fmt::format("The CA certificate {}. No certificate that it has signed is accepted after that.", when);
+    out.facts.advice = "Create a new CA, add it to every agent's ca_file, and then replace the certificates.";
+    out.root_key = "ca\n" + when;
+  } else {
+    out.kind = is_over ? "certificate-expired" : "certificate-expiring";
+    out.title = is_over ? "Certificate has expired" : "Certificate expires soon";
+    out.cause = fmt::format("The TLS certificate of \"{}\" {}. New connections fail after that.", machine, when);
+    out.facts.advice = "Replace the certificate, and reload the agent.";
+  }
+  return out;
+}
+
+Problem warning_problem(const std::string& machine, std::string_view key, const std::string& value, WallTime now) {
+  Problem out;
+  if (key == warning::disk_low)
+    out = {.kind = "disk-low",
+           .title = "Disk is almost full",
+           .is_critical = false,
+           .cause = fmt::format("The data disk of \"{}\" is running out of {}.", machine, value),
+           .facts = {.advice = "Delete files or enlarge the disk. The machine takes no new work once it is full."}};
+  else if (key == warning::keys_locked)
+    out = {.kind = "keys-locked",
+           .title = "Root keys are locked",
+           .cause = fmt::format(
+               "Server \"{}\" cannot decrypt {} of the root keys, which variables and workload identities need.",
+               machine, value),
+           .facts = {.advice = "That server's log has the error of its keyring provider."}};
+  else if (key == warning::backup_overdue)
+    out = {.kind = "backup-overdue",
+           .title = "Backup is overdue",
+           .is_critical = false,
+           .cause = fmt::format("The scheduled backup of server \"{}\" is overdue: {}.", machine, value)};
+  else
+    out = expiry_problem(machine, key == warning::ca_ends, time_in_warning(value), now);
+  if (out.root_key.empty()) out.root_key = fmt::format("{}\n{}", key, machine);
+  return out;
+}
+
+void add_plugin_problems(const model::Node& node, std::vector<Problem>& out) {
+  const auto add = [&](std::string_view what, const std::string& name, const std::string& why, WallTime time) {
+    const std::string cause = fmt::format("{} \"{}\" is unhealthy{}{}", what, name, why.empty() ? "." : ": ", why);
+    out.push_back({.kind = "plugin-unhealthy",
+                   .title = "Plugin is unhealthy",
+                   .is_critical = false,
+                   .cause = cause,
+                   .time = time.is_set() ? time.unix_ns : 0,
+                   .node_id = node.id,
+                   .node_name = node.name,
+                   .root_key = "plugin\n" + cause});
+  };
+  for (const auto& [name, driver] : node.drivers) {
+    if (!driver.detected || driver.healthy) continue;
+    // These are enabled by default, and never work on a host without cgroups.
+    if ((name == "exec" || name == "java") && !node.attributes.contains("unique.cgroup.mountpoint")) continue;
+    add("Driver", name, driver.health_description, driver.update_time);
+  }
+  for (const auto* const plugins : {&node.csi_controller_plugins, &node.csi_node_plugins})
+    for (const auto& [id, plugin] : *plugins)
+      if (!plugin.healthy) add("CSI plugin", id, plugin.health_description, plugin.update_time);
+  for (const model::NodeDeviceGroup& group : node.node_resources.devices)
+    if (const auto one = std::ranges::find(group.instances, false, &model::NodeDevice::healthy);
+        one != group.instances.end())
+      add("Device", model::device_name(group), one->health_description, {});
+}
 
 }  // namespace
 
@@ -37,6 +132,51 @@ Problem server_problem(const TroubledServer& server) {
           ? "Check its agent and its network. If it is gone for good, run `nomad server force-leave` with its name."
           : "Check its disk, its limit of open files and its network link. It recovers by itself.";
   return out;
+}
+
+std::vector<Problem> machine_problems(const Call& call) {
+  std::vector<Problem> out;
+  std::set<std::pair<std::string, std::string>> of_servers;  // a machine that is also a client reports twice
+  for (const TroubledServer& server : call.view.troubled_servers()) {
+    std::string name = server.name;
+    if (const std::string region = "." + call.view.region(); name.ends_with(region))
+      name.resize(name.size() - region.size());
+    if (!server.is_working) out.emplace_back(server_problem(server)).server = name;
+    for (const auto& [key, value] : server.warnings) {
+      out.emplace_back(warning_problem(name, key, value, call.now.wall)).server = name;
+      of_servers.emplace(name, key);
+    }
+  }
+  if (call.state().scheduler_config().pause_eval_broker)
+    out.push_back({.kind = "scheduling-paused",
+                   .title = "Scheduling is paused",
+                   .is_critical = false,
+                   .cause = "The evaluation broker is paused, so nothing is placed or replaced.",
+                   .facts = {.advice = "Run `nomad operator scheduler set-config -pause-eval-broker=false`."},
+                   .root_key = "broker"});
+  call.state().nodes("", [&](const state::Ref<model::Node>& node) {
+    if (node->status != model::NodeStatus::ready) return spend_on_row(call.budget);
+    if (!node->impairment.empty()) out.push_back(impaired_node_problem(*node));
+    for (const char* const key : {warning::certificate_ends, warning::ca_ends, warning::disk_low}) {
+      const std::string value = warning_of(*node, key);
+      if (value.empty() || of_servers.contains({node->name, key})) continue;
+      Problem& problem = out.emplace_back(warning_problem(node->name, key, value, call.now.wall));
+      problem.node_id = node->id;
+      problem.node_name = node->name;
+    }
+    if (node->ready()) add_plugin_problems(*node, out);
+    return spend_on_row(call.budget);
+  });
+  return out;
+}
+
+std::string expiry_before_outage(const model::Node& node) {
+  for (const auto& [key, what] : {std::pair{warning::ca_ends, "CA"}, {warning::certificate_ends, "TLS"}})
+    if (const std::string end = warning_of(node, key);
+        !end.empty() && time_in_warning(end).unix_ns / std::nano::den <= node.status_updated_at)
+      return fmt::format("Its {} certificate expired at {}, so it cannot connect until that is replaced.", what,
+                         describe::wall_time_text(time_in_warning(end)));
+  return "";
 }
 
 }  // namespace core::api

@@ -1,7 +1,7 @@
 // The problems of machines that still answer but cannot do their work, and of servers that have failed.
 #pragma once
 
-#include "core/api/api.hpp"
+#include "core/api/call.hpp"
 #include "core/api/overview/problem.hpp"
 
 namespace core::api {
@@ -9,5 +9,10 @@ namespace core::api {
 /// Requires a node with an impairment.
 Problem impaired_node_problem(const model::Node& node);
 Problem server_problem(const TroubledServer& server);
+
+/// Returns the problems of the servers and the nodes, except for missed heartbeats. The caller must have node:read.
+std::vector<Problem> machine_problems(const Call& call);
+/// Returns a sentence if the node's certificate or its CA had expired when the node was missed, and else "".
+std::string expiry_before_outage(const model::Node& node);
 
 }  // namespace core::api

@@ -77,16 +77,13 @@ Answer overview_answer(const Call& call) {
   const bool sees_nodes = cluster.may_read_nodes();
   if (sees_nodes) {
     const bool names_namespace = !call.query.get("namespace").empty() && call.namespace_() != "*";
-    const auto add_machine = [&](Problem problem) {
+    for (Problem& problem : machine_problems(call)) {
       if (!names_namespace) causes.add(problem);
       problems.push_back(std::move(problem));
-    };
-    for (const TroubledServer& server : call.view.troubled_servers()) add_machine(server_problem(server));
+    }
     call.state().nodes("", [&](const state::Ref<model::Node>& node) {
       activity.add(*node);
       ++nodes[node_condition(*node)];
-      if (!node->impairment.empty() && node->status == model::NodeStatus::ready)
-        add_machine(impaired_node_problem(*node));
       return spend_on_row(call.budget);
     });
     for (const Outage& outage : cluster.outages()) {

@@ -58,6 +58,7 @@ boost::json::value problem_json(const Problem& problem) {
                           {"NodeName", problem.node_name},
                           {"CauseID", cause_id(problem.root_key)}};
   if (problem.runs > 0) out["Runs"] = problem.runs;
+  if (!problem.server.empty()) out["Server"] = problem.server;
   add_facts(problem.facts, out);
   return out;
 }

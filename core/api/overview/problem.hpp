@@ -33,6 +33,7 @@ struct Problem {
   /// The part of `count` that no other problem counts.
   std::int64_t own_count = 0;
   std::int64_t runs = 0;  // for a periodic or parameterized job, the number of children that have the problem
+  std::string server{};   // the name of the server that has the problem, without its region
 };
 
 boost::json::value problem_json(const Problem& problem);

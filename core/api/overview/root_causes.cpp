@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <limits>
 #include <ranges>
+#include <set>
 #include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 #include <boost/json/object.hpp>
+
+#include "core/api/overview/machine_problems.hpp"
 
 namespace core::api {
 namespace {
@@ -51,19 +54,21 @@ void describe_outage(const Outage& outage, std::size_t max_nodes, boost::json::o
       pool.empty() || datacenter.empty() ? "" : fmt::format(" All are in datacenter \"{}\".", datacenter);
   out["Cause"] = "They stopped sending heartbeats at about the same time." + where;
   out["Advice"] = "Check what they have in common: their network, their power, or a change to their agents.";
+  if (std::ranges::none_of(outage.nodes, [](const model::Node* node) { return expiry_before_outage(*node).empty(); }))
+    out["Advice"] = "Their TLS certificates or their CA had expired. Replace them, and reload the agents.";
 }
 
 }  // namespace
 
 Problem node_problem(const model::Node& node) {
   const bool is_down = node.status == model::NodeStatus::down;
+  const std::string expiry = expiry_before_outage(node);
   return {
       .kind = is_down ? "node-down" : "node-disconnected",
       .title = is_down ? "Node is down" : "Node is disconnected",
       .is_critical = is_down,
-      .cause = fmt::format("Node \"{}\" stopped sending heartbeats. Check its agent, and the network between it and "
-                           "the servers.",
-                           node.name),
+      .cause = fmt::format("Node \"{}\" stopped sending heartbeats. {}", node.name,
+                           expiry.empty() ? "Check its agent, and the network between it and the servers." : expiry),
       .time = node.status_updated_at * 1'000'000'000,
       .node_id = node.id,
       .node_name = node.name};
@@ -97,7 +102,7 @@ void RootCauses::add(const Outage& outage, bool only_with_jobs) {
 
 void RootCauses::add(const Problem& problem) {
   Cause& cause = cause_with(problem.root_key);
-  cause.problems = {problem};
+  cause.problems.push_back(problem);
   cause.is_critical = problem.is_critical;
   cause.time = problem.time;
 }
@@ -119,7 +124,9 @@ boost::json::object RootCauses::json_of(const Cause& cause, std::size_t max_memb
                                          {"AllocCount", one.allocs}});
   }
   boost::json::array problems;
-  for (const Problem& problem : cause.problems) problems.push_back(problem_json(problem));
+  // A machine's own problem is described completely by its cause.
+  if (!cause.jobs.empty())
+    for (const Problem& problem : cause.problems) problems.push_back(problem_json(problem));
   boost::json::object out{{"ID", cause_id(cause.key)}, {"Severity", cause.is_critical ? "critical" : "warning"},
                           {"Time", cause.time},        {"JobCount", cause.jobs.size()},
                           {"AllocCount", allocs},      {"NodeCount", 0}};
@@ -133,13 +140,11 @@ boost::json::object RootCauses::json_of(const Cause& cause, std::size_t max_memb
   }
   out["Jobs"] = std::move(jobs);
   out["Nodes"].emplace_array();
-  // A machine's own problem is described completely by its cause.
-  if (cause.jobs.empty()) problems.clear();
-  if (cause.jobs.empty() && !cause.problems.empty() && !cause.problems.front().node_id.empty()) {
-    out["NodeCount"] = 1;
-    out["Nodes"].as_array().push_back(
-        boost::json::object{{"ID", cause.problems.front().node_id}, {"Name", cause.problems.front().node_name}});
-  }
+  std::set<std::string_view> nodes;
+  for (const Problem& one : cause.problems)
+    if (cause.jobs.empty() && !one.node_id.empty() && nodes.insert(one.node_id).second && nodes.size() <= max_members)
+      out["Nodes"].as_array().push_back(boost::json::object{{"ID", one.node_id}, {"Name", one.node_name}});
+  out["NodeCount"] = nodes.size();
   out["Problems"] = std::move(problems);
   if (cause.outage != nullptr) describe_outage(*cause.outage, max_members, out);
   return out;

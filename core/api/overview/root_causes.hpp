@@ -25,7 +25,7 @@ class RootCauses {
   /// the added jobs is left out.
   void add(const Outage& outage, bool only_with_jobs);
 
-  /// Adds the problem of one machine as a cause of its own.
+  /// Adds the problem of one machine to the cause with its root key.
   void add(const Problem& problem);
 
   std::size_t size() const { return causes_.size(); }

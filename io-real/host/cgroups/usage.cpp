@@ -207,7 +207,8 @@ world::HostMeasured measure_host(const fs::path& alloc_dir, const world::Measure
   out.uptime_seconds = number_of("/proc/uptime").value_or(0);
   out.cpus = cpu_times();
   out.disks = disks();
-  measure_disk(alloc_dir, out.alloc_dir);
+  // A server without a client has only the data directory above it.
+  if (!measure_disk(alloc_dir, out.alloc_dir)) measure_disk(alloc_dir.parent_path(), out.alloc_dir);
   if (out.cpus.empty() || out.memory_total == 0)
     out.error = "cannot read the host's CPU or memory statistics from /proc";
   return out;
