@@ -35,9 +35,9 @@ bool is_secret(std::string name) {
   std::erase_if(name, [](char c) { return c == '_' || c == '-'; });
   std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
   constexpr std::string_view ends[] = {
-      "token",         "secret", "secretid",  "secretkey",  "password",   "encrypt",     "auth",
-      "submissionurl", "apikey", "accesskey", "privatekey", "passphrase", "credentials", "credential",
-      "passwd",        "pass",   "pwd",       "passwords",  "tokens",     "secrets",     "apikeys"};
+      "token",  "secret",    "secretid",   "secretkey",  "password",    "encrypt",    "auth",   "submissionurl",
+      "apikey", "accesskey", "privatekey", "passphrase", "credentials", "credential", "passwd", "pass",
+      "pwd",    "passwords", "tokens",     "secrets",    "apikeys",     "webhookurl"};
   return std::ranges::any_of(ends, [&](std::string_view end) { return name.ends_with(end); });
 }
 

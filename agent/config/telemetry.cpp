@@ -60,6 +60,11 @@ std::vector<std::string> telemetry_errors(const TelemetryConfig& block) {
     if (!rule.empty() && !rule.starts_with('+') && !rule.starts_with('-'))
       out.push_back(fmt::format("telemetry.prefix_filter: a rule must begin with '+' or '-': \"{}\"", rule));
   const Duration interval = block.in_memory_collection_interval.value_or(default_in_memory_interval);
+  if (block.problem_interval && (*block.problem_interval < 100ms || *block.problem_interval > 1h))
+    out.emplace_back("telemetry.problem_interval must be between 100ms and 1h");
+  if (const std::string& url = block.problem_webhook_url;
+      !url.empty() && !url.starts_with("http://") && !url.starts_with("https://"))
+    out.emplace_back("telemetry.problem_webhook_url must begin with http:// or https://");
   if (block.collection_interval < Duration{}) out.emplace_back("telemetry.collection_interval must not be negative");
   if (interval <= Duration{}) out.emplace_back("telemetry.in_memory_collection_interval must be greater than zero");
   if (interval > block.in_memory_retention_period.value_or(default_in_memory_retention))
@@ -94,6 +99,8 @@ core::telemetry::Config telemetry_config(const TelemetryConfig& block) {
   out.rpc_identity_labels = !block.disable_rpc_rate_metrics_labels;
   out.hooks = !block.disable_allocation_hook_metrics;
   out.problem_interval = block.problem_interval.value_or(Duration{});
+  out.problem_webhook_url = block.problem_webhook_url;
+  out.problem_webhook_token = block.problem_webhook_token;
   out.task_metadata = block.include_alloc_metadata_in_metrics;
   out.metadata_keys = block.allowed_metadata_keys_in_metrics;
   return out;

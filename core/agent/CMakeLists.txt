@@ -17,7 +17,7 @@ target_sources(core_agent
     streams/event_follows.cpp streams/exec_sessions.cpp streams/inspections.cpp streams/log_follows.cpp
       streams/monitors.cpp
     telemetry/client_metrics.cpp telemetry/incidents.cpp telemetry/publishing.cpp telemetry/request_rates.cpp
-      telemetry/machine_warnings.cpp telemetry/usage.cpp
+      telemetry/machine_warnings.cpp telemetry/problem_watch.cpp telemetry/usage.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     agent.hpp clock.hpp lifecycle.hpp settings.hpp turn.hpp world_calls.hpp
     discovery/cloud_queries.hpp discovery/consul_presence.hpp discovery/consul_search.hpp discovery/joiner.hpp discovery/names.hpp
@@ -33,6 +33,6 @@ target_sources(core_agent
     streams/event_follows.hpp streams/exec_sessions.hpp streams/inspections.hpp streams/log_follows.hpp
       streams/monitors.hpp
     telemetry/client_metrics.hpp telemetry/incidents.hpp telemetry/log_rate_limit.hpp telemetry/publishing.hpp
-      telemetry/machine_warnings.hpp telemetry/request_rates.hpp telemetry/usage.hpp)
+      telemetry/machine_warnings.hpp telemetry/problem_watch.hpp telemetry/request_rates.hpp telemetry/usage.hpp)
 target_link_libraries(core_agent
   PUBLIC core_agent_clouds core_api core_client core_consul core_parts core_server core_trust core_wire_rpc core_world PRIVATE core_crypto core_describe core_wire_protobuf PkgConfig::zstd fmt::fmt)

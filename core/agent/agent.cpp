@@ -26,6 +26,7 @@
 #include "core/agent/streams/log_follows.hpp"
 #include "core/agent/telemetry/incidents.hpp"
 #include "core/agent/telemetry/machine_warnings.hpp"
+#include "core/agent/telemetry/problem_watch.hpp"
 #include "core/agent/upkeep/backups.hpp"
 #include "core/agent/upkeep/renewal.hpp"
 #include "core/agent/world_calls.hpp"
@@ -82,6 +83,7 @@ struct PartList : parts::Parts<
     parts::Wired<Usage,           Calls, ClientHalf, Replies>,
     parts::Wired<Publishing,      Config, Usage>,
     parts::Wired<Incidents>,
+    parts::Wired<ProblemWatch,    Config, Calls, ServerHalf>,
     parts::Wired<MachineWarnings, Config, Calls, ServerHalf, ClientHalf>,
     parts::Wired<Certificate,     Config>,
     parts::Wired<Settings,        Config, ServerHalf, ClientHalf, Replies>,

@@ -16,6 +16,54 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is not responding."
           description: "Check the machine and its nomad service."
+      - alert: NomadServiceDown
+        expr: max by (namespace, exported_job) (nomad_nomad_problems_job_down)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No instance of {{ $labels.exported_job }} is serving."
+          description: "Run nomad job status for the cause."
+      - alert: NomadRunFailed
+        expr: max by (namespace, exported_job) (nomad_nomad_job_runs_last_failed) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "The last run of {{ $labels.exported_job }} failed or timed out."
+          description: "Run nomad job status for the cause."
+      - alert: NomadCriticalProblem
+        expr: sum by (namespace, exported_job, machine) (nomad_nomad_problems_open{severity="critical"})
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.exported_job }}{{ $labels.machine }} has a critical problem."
+          description: "Run nomad operator problems for the cause."
+      - alert: NomadProblem
+        expr: >-
+          sum by (kind, namespace, exported_job, machine)
+          (nomad_nomad_problems_open{severity="warning", kind!~"held|needs-promotion|disk-low|backup-overdue"})
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The warning {{ $labels.kind }} persists: {{ $labels.exported_job }}{{ $labels.machine }}"
+          description: "Run nomad operator problems for the cause."
+      - alert: NomadDiskAlmostFull
+        expr: max by (machine) (nomad_nomad_problems_open{kind="disk-low"})
+        labels: {severity: warning}
+        annotations:
+          summary: "The data disk of {{ $labels.machine }} is almost full."
+          description: "Delete files or enlarge the disk."
+      - alert: NomadBackupOverdue
+        expr: max by (machine) (nomad_nomad_problems_open{kind="backup-overdue"})
+        labels: {severity: warning}
+        annotations:
+          summary: "The scheduled backup of {{ $labels.machine }} is overdue."
+          description: "Run nomad operator problems for the cause."
+      - alert: NomadWebhookFailing
+        expr: nomad_nomad_problems_webhook_failures > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The problem webhook does not accept notifications."
+          description: "The leader's log has the error."
       - alert: NomadServerUnhealthy
         expr: nomad_nomad_autopilot_healthy == 0
         for: 5m

@@ -9,6 +9,7 @@
 #include <boost/json/array.hpp>
 
 #include "core/api/acl/acl_shapes.hpp"
+#include "core/api/overview/problem_scan.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shape_builder.hpp"
 #include "core/api/shapes.hpp"
@@ -69,7 +70,7 @@ Told about(const model::AnnouncedProblem& problem) {
   return {"Problem", problem.id, problem.namespace_, {problem.job_id.empty() ? problem.machine : problem.job_id}};
 }
 
-json::value shown(const model::AnnouncedProblem& problem) { return describe::to_json(problem); }
+json::value shown(const model::AnnouncedProblem& problem) { return announcement_json(problem); }
 json::value shown(const state::ServingChange& change) {
   const model::Allocation& alloc = *change.alloc;
   return json::object{{"AllocID", alloc.id},
@@ -150,13 +151,16 @@ acl::NamespaceCapability capability_for(std::string_view topic) {
   return "read-job";
 }
 
+// Problems are diagnosed with all rights, so their texts may name any node, variable or job.
+bool needs_management(std::string_view topic) { return topic.starts_with("ACL") || topic == "Problem"; }
+
 bool may_see(const Told& told, const acl::Rights& rights) {
   if (rights.is_management()) return true;
   if (told.topic == "Node") return rights.on_nodes().may("read");
   if (told.topic == "NodePool") return rights.in_node_pool(told.key).may("read");
   if (told.topic == "Variable") return rights.on_variable(told.namespace_, told.key, std::nullopt).may("list");
   if (told.topic == "CSIPlugin") return rights.in_namespace("*").may("read-job");
-  if (told.topic.starts_with("ACL")) return false;
+  if (needs_management(told.topic)) return false;
   return !told.namespace_.empty() && rights.in_namespace(told.namespace_).may(capability_for(told.topic));
 }
 
@@ -166,8 +170,9 @@ bool is_wanted(const Told& told, const FollowEvents& wanted) {
     return false;
   return std::ranges::any_of(wanted.topics, [&](const auto& one) {
     const auto& [topic, key] = one;
-    // Nomad has no topic "Serving", so only subscribers that name it receive it.
-    if (topic != told.topic && (topic != everything_there_is || told.topic == "Serving")) return false;
+    // Nomad lacks these two topics, so only subscribers that name them receive them.
+    if (topic != told.topic && (topic != everything_there_is || told.topic == "Serving" || told.topic == "Problem"))
+      return false;
     return key == everything_there_is || key == told.key || std::ranges::find(told.related, key) != told.related.end();
   });
 }
@@ -183,7 +188,7 @@ bool may_follow(const FollowEvents& wanted) {
     if (topic == "NodePool") return rights.in_node_pool("*").may("read");
     if (topic == "Variable") return true;  // access is checked later for each variable's path
     if (topic == "Operator") return rights.as_operator().may("read");
-    if (topic.starts_with("ACL")) return false;
+    if (needs_management(topic)) return false;
     return rights.in_namespace(wanted.namespace_).may(capability_for(topic));
   });
 }

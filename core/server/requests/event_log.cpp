@@ -236,6 +236,9 @@ void EventLog::applied(std::uint64_t index, const state::Command& command, const
       add(state.node(key));
     } else if (touched.table == state::Table::node_pools) {
       if (changes.rows.empty()) add(state.node_pool(key));  // skip a deleted pool, which is already in `changes`
+    } else if (touched.table == state::Table::announced_problems) {
+      if (const auto row = state.row<state::AnnouncedProblems>(key); row != nullptr && !row->delivered)
+        changes.rows.push_back({row, false, row->resolved_at.is_set() ? "ProblemResolved" : "ProblemOpened"});
     } else if (touched.table == state::Table::variables) {
       add(state.row<state::Variables>(key));
     } else if (touched.table == state::Table::jobs) {
