@@ -15,7 +15,7 @@ target_sources(agent_cli
     jobs/format_files.cpp jobs/job_change_commands.cpp jobs/job_commands.cpp jobs/job_file.cpp jobs/job_format.cpp jobs/job_functions.cpp
     jobs/job_history.cpp jobs/job_init.cpp jobs/job_launch_commands.cpp jobs/job_restart.cpp jobs/job_run_commands.cpp jobs/job_start.cpp
     jobs/job_tag.cpp jobs/monitor.cpp jobs/placement.cpp jobs/plan_format.cpp jobs/scaling_commands.cpp jobs/scaling_format.cpp
-    jobs/job_hold.cpp jobs/problem_format.cpp jobs/service_commands.cpp
+    jobs/job_hold.cpp jobs/live_problems.cpp jobs/problem_format.cpp jobs/service_commands.cpp
     namespaces/namespace_commands.cpp namespaces/namespace_file.cpp
     nodes/device_format.cpp nodes/node_commands.cpp nodes/node_drain.cpp nodes/node_format.cpp nodes/node_identity.cpp nodes/node_pool_commands.cpp nodes/node_settings.cpp
     operator/autopilot_commands.cpp operator/client_state.cpp operator/debug_bundle.cpp operator/debug_services.cpp operator/keyring_commands.cpp
@@ -34,7 +34,7 @@ target_sources(agent_cli
     connections/connections.hpp
     families/families.hpp
     jobs/deployment_format.hpp jobs/download.hpp jobs/eval_format.hpp jobs/job_file.hpp jobs/job_format.hpp jobs/job_functions.hpp jobs/monitor.hpp
-    jobs/placement.hpp jobs/plan_format.hpp jobs/problem_format.hpp jobs/scaling_format.hpp
+    jobs/placement.hpp jobs/plan_format.hpp jobs/live_problems.hpp jobs/problem_format.hpp jobs/scaling_format.hpp
     namespaces/namespace_file.hpp
     nodes/device_format.hpp nodes/node_format.hpp
     operator/debug_bundle.hpp operator/debug_services.hpp operator/key_service.hpp operator/nomad_archive.hpp operator/rehearse.hpp operator/state_json.hpp

@@ -5,6 +5,7 @@
 #include "agent/cli/confirm.hpp"
 #include "agent/cli/jobs/eval_format.hpp"
 #include "agent/cli/jobs/job_format.hpp"
+#include "agent/cli/jobs/live_problems.hpp"
 #include "agent/cli/jobs/monitor.hpp"
 #include "agent/cli/jobs/problem_format.hpp"
 #include "agent/cli/jobs/runs.hpp"
@@ -71,7 +72,8 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
   read(parts.evaluations, job_path(id) + "/evaluations", "job evaluations");
   read(parts.deployment, job_path(id) + "/deployment", "latest job deployment");
   if (!failure.empty()) return call.fail(failure);
-  for (const Json& row : health ? items(*health) : std::span<const Json>())
+  const Json diagnosed = with_evidence(call, health.value_or(Json()));
+  for (const Json& row : items(diagnosed))
     if (const std::string problems = format_job_problems(row, call.style(flags.verbose)); !problems.empty())
       call.output(problems);
   if (text(parts.job, "Type").ends_with("batch")) {

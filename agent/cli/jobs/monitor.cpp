@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/jobs/deployment_format.hpp"
+#include "agent/cli/jobs/live_problems.hpp"
 #include "agent/cli/jobs/placement.hpp"
 #include "agent/cli/output/times.hpp"
 
@@ -110,6 +111,7 @@ int monitor_evaluation(Call& call, std::string id, bool verbose) {
       call.io().sleep(poll_interval);
     }
     for (const auto& line : monitor.conclude(eval, call.io().now())) call.output(line);
+    if (size(at(eval, "FailedTGAllocs")) > 0) ProblemMonitor(call, verbose).look(eval, true);
     unplaced = unplaced || size(at(eval, "FailedTGAllocs")) > 0;
     deployment = text(eval, "DeploymentID");
     id = text(eval, "NextEval");
@@ -129,6 +131,7 @@ int monitor_evaluation(Call& call, std::string id, bool verbose) {
 bool monitor_deployment(Call& call, std::string id, bool verbose, core::Duration pause) {
   const auto style = call.style(verbose);
   std::string told;
+  ProblemMonitor problems(call, verbose);
   while (true) {
     auto deployment = call.api().get("/v1/deployment/" + url_escaped(id));
     if (!deployment) {
@@ -140,6 +143,7 @@ bool monitor_deployment(Call& call, std::string id, bool verbose, core::Duration
     const auto status = text(*deployment, "Status");
     if (status == "successful") return true;
     if (status == "cancelled" || status == "blocked") return false;
+    problems.look(*deployment, status == "failed");
     if (status != "failed") {
       call.io().sleep(pause.count());
       continue;
@@ -150,8 +154,10 @@ bool monitor_deployment(Call& call, std::string id, bool verbose, core::Duration
     if (!next || !next->is_object() || text(*next, "ID") == id) return false;
     id = text(*next, "ID");
     call.output("");
-    if (text(*next, "Status") == "successful") return false;
-    monitor_deployment(call, id, verbose, pause);
+    if (text(*next, "Status") != "successful") monitor_deployment(call, id, verbose, pause);
+    call.output("\n" + heading(call.io().now(),
+                               fmt::format("The deployment of version {} failed, and version {} has replaced it",
+                                           number(*deployment, "JobVersion"), number(*next, "JobVersion"))));
     return false;
   }
 }

@@ -33,6 +33,7 @@ std::string problem_details(std::span<const Json> problems, const Style& style) 
   for (const Json& consequence : problems.subspan(1))
     out += problem_line(fmt::format("{}: {}", text(consequence, "Title"), text(consequence, "Cause")));
   const Json& first = problems.front();
+  for (const Json& line : items(first, "Evidence")) out += problem_line("| " + text(line));
   if (text(first, "AllocID").empty()) return out;
   const std::string task = text(first, "Task");
   return out + problem_line(fmt::format("See allocation {}{} on node {}.", style.id(text(first, "AllocID")),

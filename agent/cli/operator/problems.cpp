@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "agent/cli/call.hpp"
+#include "agent/cli/jobs/live_problems.hpp"
 #include "agent/cli/jobs/problem_format.hpp"
 
 namespace agent::cli {
@@ -21,7 +22,9 @@ int operator_problems(Call& call) {
     return call.fail("Error querying problems: the servers do not have this feature");
   call.set_ui_page({"View the problems with log lines", "/"});
   const Json& causes = at(*overview, "RootCauses");
-  if (const int code = call.print(causes, format_root_causes(causes, call.style(verbose))); code != 0) return code;
+  const std::string shown =
+      call.wants_format() ? "" : format_root_causes(with_evidence(call, causes), call.style(verbose));
+  if (const int code = call.print(causes, shown); code != 0) return code;
   const auto is_critical = [](const Json& cause) { return text(cause, "Severity") == "critical"; };
   return std::ranges::any_of(items(causes), is_critical) ? 2 : 0;
 }
