@@ -8,11 +8,13 @@
 
 #include "core/api/overview/alloc_problems.hpp"
 #include "core/api/overview/deployment_problems.hpp"
+#include "core/api/overview/run_problems.hpp"
 #include "core/api/overview/tested_causes.hpp"
 #include "core/api/overview/unplaced.hpp"
 #include "core/api/overview/waits.hpp"
 #include "core/scheduler/roster.hpp"
 #include "core/state/holds.hpp"
+#include "core/state/runs.hpp"
 #include "core/state/shortlists.hpp"
 
 namespace core::api {
@@ -153,7 +155,9 @@ class Diagnosis {
       ++group.serving;
     }
     if (alloc.client_status == model::ClientStatus::complete) {
-      ++out_.complete;
+      auto timeout = timeout_problem(alloc);
+      ++(timeout ? out_.failing : out_.complete);
+      if (timeout) add_problem(out_.problems, std::move(*timeout));
     } else if (auto failure = judge_.failure(alloc, serving)) {
       ++out_.failing;
       const bool is_away = failure->kind == "node-unreachable";
@@ -253,11 +257,28 @@ class Diagnosis {
   JobHealth out_;
 };
 
-bool has_failed_allocs(const Call& call, const model::Job& job) {
+bool may_have_failed(const Call& call, const model::Job& job) {
+  if (has_time_limit(job)) return true;
   const auto summary = call.state().job_summary(job.namespace_, job.id);
   return summary != nullptr && std::ranges::any_of(summary->summary, [](const auto& group) {
            return group.second.failed + group.second.lost > 0;
          });
+}
+
+// Garbage collection spares the last failed dispatch, which must not stay a problem for ever.
+bool is_old_dispatch(const Call& call, const model::Job& child) {
+  constexpr Duration shown_for = 24h;
+  if (call.now.wall < WallTime{child.submit_time} + shown_for) return false;
+  const auto run = state::finished_run(call.state(), child);
+  return run && WallTime{run->end_time} + shown_for <= call.now.wall;
+}
+
+void take_deleted_run(const model::Job& parent, const model::JobRun& run, JobHealth& out) {
+  const char* const other = run.result == model::RunResult::succeeded ? "complete" : "stopped";
+  out.last_run = {run.job_id, run.is_failure() ? "failed" : other, run.launch_time};
+  if (!run.is_failure() || parent.is_parameterized()) return;
+  out.problems.push_back(failed_run_problem(parent, run));
+  ++out.failed_runs;
 }
 
 // Returns the health of a periodic or parameterized job, based on its children. A periodic job repeats the same work,
@@ -267,6 +288,7 @@ JobHealth parent_health(const Call& call, const model::Job& parent, ClusterFacts
   JobHealth out;
   const auto add_child = [&](const model::Job& child) {
     JobHealth its = job_health(call, child, cluster);
+    if (parent.is_parameterized() && is_old_dispatch(call, child)) return its.label;
     for (Problem& problem : its.problems) {
       problem.runs = std::max<std::int64_t>(problem.runs, 1);
       call.budget.spend(out.problems.size());
@@ -288,15 +310,22 @@ JobHealth parent_health(const Call& call, const model::Job& parent, ClusterFacts
     if (child.parent_id != parent.id) return spend_on_row(call.budget);
     if (child.status != model::JobStatus::dead) {
       add_child(child);
+      if (auto problem = overdue_run(call, parent, child)) add_problem(out.problems, std::move(*problem));
       return spend_on_row(call.budget);
     }
     Child other{&child, std::move(owner)};
     if (last.job == nullptr || child.create_index > last.job->create_index) std::swap(last, other);
-    if (other.job != nullptr && parent.is_parameterized() && has_failed_allocs(call, *other.job)) add_child(*other.job);
+    if (other.job != nullptr && parent.is_parameterized() && may_have_failed(call, *other.job)) add_child(*other.job);
     return spend_on_row(call.budget);
   };
   call.state().scan_jobs(parent.namespace_, parent.id + "/", look_at);
-  if (last.job != nullptr) out.last_run = {last.job->id, add_child(*last.job), last.job->submit_time};
+  const model::JobRun* const recorded = last_recorded_run(call, parent);
+  const bool is_deleted = recorded != nullptr &&
+                          (last.job == nullptr || recorded->launch_index > last.job->create_index) &&
+                          call.state().job(parent.namespace_, recorded->job_id) == nullptr;
+  if (last.job != nullptr && (!is_deleted || parent.is_parameterized()))
+    out.last_run = {last.job->id, add_child(*last.job), last.job->submit_time};
+  if (is_deleted) take_deleted_run(parent, *recorded, out);
   out.desired = out.running + out.starting + out.failing + out.unplaced;
   out.label = out.health = out.problems.empty() ? "scheduled" : "degraded";
   if (parent.is_parameterized() && out.problems.empty()) out.label = out.desired > 0 ? "running" : "ready";
@@ -323,7 +352,8 @@ JobHealth job_health(const Call& call, const model::Job& job, ClusterFacts& clus
 }
 
 bool has_completed_cleanly(const Call& call, const model::Job& job) {
-  if (job.status != model::JobStatus::dead || !job.is_batch() || job.stop || has_children(job)) return false;
+  if (job.status != model::JobStatus::dead || !job.is_batch() || job.stop || has_children(job) || has_time_limit(job))
+    return false;
   const auto summary = call.state().job_summary(job.namespace_, job.id);
   const auto is_clean = [](const auto& group) {
     const model::TaskGroupSummary& count = group.second;

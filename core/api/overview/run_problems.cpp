@@ -1,0 +1,64 @@
+#include "core/api/overview/run_problems.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/describe/text.hpp"
+#include "core/model/run_result.hpp"
+#include "core/server/leader/launches.hpp"
+#include "core/state/holds.hpp"
+#include "core/state/runs.hpp"
+
+namespace core::api {
+
+bool has_time_limit(const model::Job& job) {
+  return std::ranges::any_of(job.task_groups, [](const auto& group) { return group.max_run_duration.has_value(); });
+}
+
+std::optional<Problem> timeout_problem(const model::Allocation& alloc) {
+  const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
+  if (group == nullptr || !group->max_run_duration || model::attempt_result(alloc) != model::RunResult::timed_out)
+    return std::nullopt;
+  const auto main = std::ranges::find_if(group->tasks, [](const model::Task& task) { return !task.lifecycle; });
+  return alloc_problem(
+      alloc, {"run-timed-out",
+              "Run timed out",
+              "",
+              fmt::format("Group \"{}\" was stopped before it finished, at its max_run_duration of {}.", group->name,
+                          describe::duration_text(*group->max_run_duration)),
+              alloc.modify_time,
+              {.log_task = main != group->tasks.end() ? main->name : ""}});
+}
+
+// The schedule shows the skip even in a cluster that records no runs yet.
+std::optional<Problem> overdue_run(const Call& call, const model::Job& parent, const model::Job& child) {
+  if (!parent.is_periodic() || !parent.periodic->prohibit_overlap || state::is_held(call.state(), parent))
+    return std::nullopt;
+  const WallTime since{std::max(parent.submit_time, child.submit_time)};
+  const auto due = server::next_launch(parent, since, call.view.job_limits().time_zones.get());
+  if (!due || call.now.wall <= *due) return std::nullopt;
+  Problem out =
+      job_problem(child, "run-overdue", "Launches are skipped",
+                  fmt::format("The run \"{}\" has not ended, so prohibit_overlap has skipped every launch from {} on.",
+                              child.id, describe::wall_time_text(*due)),
+                  due->unix_ns);
+  out.is_critical = false;
+  out.facts.advice = "If the run hangs, stop it. A group's max_run_duration ends such runs automatically.";
+  return out;
+}
+
+const model::JobRun* last_recorded_run(const Call& call, const model::Job& parent) {
+  const auto history = state::run_history(call.state(), parent);
+  if (history == nullptr) return nullptr;
+  const auto found =
+      std::ranges::find_if(history->runs, [](const auto& run) { return run.result != model::RunResult::skipped; });
+  return found != history->runs.end() ? &*found : nullptr;
+}
+
+Problem failed_run_problem(const model::Job& parent, const model::JobRun& run) {
+  return job_problem(parent, "run-failed", "Last run failed",
+                     fmt::format("{}. The run \"{}\" has been deleted since.", run.cause, run.job_id), run.end_time);
+}
+
+}  // namespace core::api
