@@ -82,7 +82,7 @@ class SinksTest(TelemetryCase):
 
     def test_wrong_settings_are_refused_by_key(self) -> None:
         for line in ('statsd_address = "local host"', 'datadog_address = "localhost:99999"', 'prefix_filter = ["nomad.raft"]',
-                     'in_memory_collection_interval = "2m"'):
+                     'in_memory_collection_interval = "2m"', 'problem_interval = "1ms"', 'problem_webhook_url = "chat"'):
             path = self.write("wrong.hcl", f'data_dir = "{self.folder}"\nserver {{ enabled = true }}\ntelemetry {{ {line} }}\n')
             code, output, errors = support.run(["config", "validate", path])
             self.assertEqual(code, 1, line)
@@ -155,7 +155,10 @@ class PrometheusTest(TelemetryCase):
         for words in (["ca", "create"], ["cert", "create", "-server", "-days", "2"]):
             subprocess.run([support.NOMAD, "tls", *words], cwd=self.folder, check=True, capture_output=True)
         return self.dev_agent(f"""
-            telemetry {{ include_alloc_metadata_in_metrics = true }}
+            telemetry {{
+              include_alloc_metadata_in_metrics = true
+              problem_interval                  = "500ms"
+            }}
             tls {{
               rpc       = true
               ca_file   = "{self.folder}/nomad-agent-ca.pem"
@@ -168,7 +171,11 @@ class PrometheusTest(TelemetryCase):
         self.start_prometheus(agent)
         self.run_job(agent, "web", more=r'meta = { "1 odd.key" = "a\"b\\c\nd" }')
         self.run_blocked_job(agent)
+        self.run_job(agent, "nightly", script="exit 1", kind="batch", group="reschedule { attempts = 0 }",
+                     more='periodic { crons = ["0 2 1 6 *"] }')
+        agent.request("PUT", "/v1/job/nightly/periodic/force")
         agent.running("web")
+        wait_until(lambda: series(agent, "nomad.problems.open", job="nightly"), "the failed run is a problem")
         lint = subprocess.run(["promtool", "check", "metrics"], input=agent.get("/v1/metrics?format=prometheus").text(),
                               capture_output=True, text=True)
         self.assertEqual([line for line in lint.stderr.splitlines() if not re.fullmatch(OF_NOMADS_NAMES, line)], [])
@@ -186,6 +193,10 @@ class PrometheusTest(TelemetryCase):
                 self.finds(name)
         self.finds('ALERTS{alertname="NomadJobsBlocked"}')
         self.finds('ALERTS{alertname="NomadCertificateExpiring", alertstate="firing"}')
+        self.finds('ALERTS{alertname="NomadRunFailed", exported_job="nightly", alertstate="firing"}')
+        self.finds('ALERTS{alertname="NomadServiceDown", exported_job="huge"}')
+        self.finds('ALERTS{alertname="NomadCriticalProblem", machine="dev"}')
+        self.finds('absent(ALERTS{exported_job="web"})')
         self.finds('absent(ALERTS{alertname=~"NomadNoLeader|NomadAgentDown|NomadNoFailureTolerance"})')
         agent.crash()
         self.finds('ALERTS{alertname="NomadNoLeader"}')
