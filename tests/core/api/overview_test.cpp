@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "core/api/overview/causes.hpp"
+#include "core/api/overview/root_causes.hpp"
 #include "core/model/event_details.hpp"
 #include "tests/core/api/fixture.hpp"
 
@@ -124,6 +125,64 @@ TEST_F(Overview, NamesTheCauseInATasksEvents) {
               testing::HasSubstr("a failing check"));
   restart.details[model::event_detail::failed_check] = "up";
   EXPECT_THAT(cause_of(task(pending, 1, {restart, event_of("Terminated")})), testing::HasSubstr(R"(check "up")"));
+}
+
+TEST_F(Overview, NamesTheMemoryLimit) {
+  fill();
+  register_app();
+  model::TaskState starved = crashed();
+  starved.events[1].details["oom_killed"] = "true";
+  place(model::ClientStatus::failed, starved);
+  EXPECT_EQ(health().at_pointer("/Problems/0/Title"), "Out of memory");
+  EXPECT_TRUE(health().at_pointer("/Problems/0/Cause").as_string().ends_with("Its limit is 300 MiB."));
+}
+
+TEST_F(Overview, BlamesAContainersPortOnlyIfItIsNotPublished) {
+  fill();
+  model::TaskEvent restart = event_of("Restart Signaled");
+  restart.details[model::event_detail::failed_check] = "up";
+  std::string previous;
+  for (const std::string more : {"", R"(, "ports": ["http"])", R"(, "network_mode": "host")"}) {
+    const Answer answer = write("PUT", "/v1/jobs",
+                                R"({"Job": {"ID": "app", "TaskGroups": [{"Name": "g",
+        "Networks": [{"DynamicPorts": [{"Label": "http"}]}],
+        "Services": [{"Name": "api", "Provider": "nomad", "PortLabel": "http",
+                      "Checks": [{"Name": "up", "Type": "tcp", "Interval": 2000000000, "Timeout": 1000000000}]}],
+        "Tasks": [{"Name": "t", "Driver": "docker", "Config": {"image": "web:1")" +
+                                    more + "}}]}]}}");
+    ASSERT_EQ(answer.status, 200) << answer.body;
+    eval_id = boost::json::parse(answer.body).at("EvalID").as_string();
+    previous = place(model::ClientStatus::failed, task(model::TaskRunState::dead, 1, {restart, event_of("Terminated")}),
+                     previous);
+    const std::string cause(health().at_pointer("/Problems/0/Cause").as_string());
+    EXPECT_EQ(cause.ends_with(R"(No container publishes the port "http".)"), more.empty()) << cause;
+  }
+}
+
+TEST_F(Overview, ShowsWhatNodesReportAboutThemselves) {
+  model::Node node;
+  node.status = model::NodeStatus::ready;
+  node.drivers["docker"] = {.detected = true, .health_description = "no answer"};
+  node.drivers["qemu"] = {};
+  for (const char* const name : {"one", "two"}) {
+    node.id = rng.uuid();
+    node.name = name;
+    ASSERT_EQ(apply(state::RegisterNode{.node = node, .time = now.wall}).error, "");
+    node.attributes["unique.nomad.warning.disk_low"] = "inodes";
+  }
+  std::map<std::string, std::int64_t> nodes_by_cause;
+  const boost::json::value overview = read("/v1/overview");
+  for (const auto& cause : overview.at("RootCauses").as_array())
+    nodes_by_cause[std::string(cause.at("Cause").as_string())] = cause.at("NodeCount").as_int64();
+  EXPECT_THAT(nodes_by_cause,
+              testing::ElementsAre(testing::Pair(R"(Driver "docker" is unhealthy: no answer)", 2),
+                                   testing::Pair(R"(The data disk of "two" is running out of inodes.)", 1)));
+
+  node.attributes["unique.nomad.warning.cert_ends"] = "1000";
+  node.status_updated_at = 999;
+  EXPECT_THAT(node_problem(node).cause, testing::HasSubstr("Check its agent"));
+  node.status_updated_at = 1000;
+  EXPECT_THAT(node_problem(node).cause, testing::HasSubstr("Its TLS certificate expired"));
 }
 
 TEST_F(Overview, WhatWasAskedForOrIsOverIsNoProblem) {
