@@ -25,6 +25,7 @@ using JobAllocs = std::vector<core::state::Ref<core::model::Allocation>>;
 constexpr std::string_view health_question = "/v1/jobs/health?namespace=*";
 constexpr std::string_view overview_question = "/v1/overview?namespace=*&all=true";
 constexpr std::chrono::seconds settling_time{15};  // for a sound job to start, or for a scheduler to react
+constexpr std::chrono::minutes lasting_time{3};    // longer than gossip and the grace of a start take
 
 std::string injected(const core::model::Job& job, const char* key) {
   const auto found = job.meta.find(key);
@@ -68,7 +69,8 @@ class DiagnosisRule final : public Rule {
     const auto* const request = core::base::get_if<core::world::ApiRequested>(&step.event);
     if (request != nullptr && (request->target == health_question || request->target == overview_question)) {
       std::erase_if(open_, [&](const auto& one) { return life(std::get<0>(one.first)) != std::get<1>(one.first); });
-      open_[{step.node, life(step.node), request->request}] = {request->target == health_question, step.at, committed_};
+      open_[{step.node, life(step.node), request->request}] = {request->target == health_question, step.at, committed_,
+                                                               step.node};
     }
     if (open_.empty()) return std::nullopt;
     for (const core::world::Effect& effect : step.effects) {
@@ -89,6 +91,7 @@ class DiagnosisRule final : public Rule {
     bool is_health = false;
     TrueTime at;
     core::state::State state;
+    NodeId node = 0;
   };
 
   std::uint64_t life(NodeId node) const { return cluster_.world().life(node); }
@@ -263,7 +266,64 @@ class DiagnosisRule final : public Rule {
                        injected(*broken, "sim_defect"), boost::json::serialize(fields));
   }
 
+  /// Whether `holds` has been true at every overview for `lasting_time`.
+  bool lasts(const std::string& fault, bool holds) {
+    if (!holds) noted_.erase(fault);
+    return holds && age_of(fault) >= lasting_time;
+  }
+
+  /// Returns what is wrong with the machine, if `leader` can know it.
+  std::string_view fault_of(NodeId machine, NodeId leader) const {
+    const io_sim::World& world = cluster_.world();
+    if (cluster_.has_left(machine) || cluster_.plan(machine).spare ||
+        cluster_.region_of(machine) != cluster_.region_of(leader))
+      return "";
+    if (!world.is_up(machine)) return cluster_.is_server(machine) ? "has been dead" : "";
+    const io_sim::Disk& disk = world.disk(machine);
+    return disk.used_bytes() >= disk.faults().capacity_bytes ? "has had a full disk" : "";
+  }
+
+  Wrong judge_machines(const Shown& overview) {
+    const auto leader = cluster_.established_leader(cluster_.region_of(asked_.node));
+    if (!leader || !cluster_.plan(*leader).config->telemetry.problem_interval) return std::nullopt;
+    for (NodeId machine = 0; machine < cluster_.size(); ++machine) {
+      const std::string& name = cluster_.world().name(machine);
+      const std::string_view fault = fault_of(machine, *leader);
+      const std::string key = fmt::format("machine {} {} {}", name, life(machine), *leader);
+      if (!lasts(key, !fault.empty()) ||
+          excused("the network has changed", cluster_.world().network().cuts_changed_at() + lasting_time > asked_.at))
+        continue;
+      const bool is_shown = std::ranges::any_of(items_at(overview, "Problems"), [&](const Shown& problem) {
+        return text_at(problem, "Server") == name ||
+               (text_at(problem, "NodeName") == name && text_at(problem, "JobID").empty());
+      });
+      const bool is_whole = items_at(overview, "Problems").size() == number_at(overview, "ProblemCount");
+      if (judged(is_whole && !is_shown))
+        return fmt::format("{} {} for minutes, but the overview omits it", name, fault);
+      bool is_announced = false;
+      committed_.rows<core::state::AnnouncedProblems>("", [&](const auto& row) {
+        is_announced = row->machine == name && !row->resolved_at.is_set();
+        return !is_announced;
+      });
+      if (judged(committed_.keeps_history() && !is_announced))
+        return fmt::format("{} {} for minutes, but the leader has not announced it", name, fault);
+    }
+    return std::nullopt;
+  }
+
+  Wrong judge_silence(const Shown& overview) {
+    return each_steady_job([&](const core::model::Job& job, const JobAllocs& allocs) -> Wrong {
+      const bool is_promised = job.type == "service" && !job.stop && !allocs.empty();
+      const Wrong lack = is_promised ? lacks_serving_instances(job, allocs) : std::nullopt;
+      const std::string key = fmt::format("lack {} {} {}", job.id, job.job_modify_index, allocs.size());
+      if (!lasts(key, lack.has_value()) || !judged(items_at(overview, "RootCauses").empty())) return std::nullopt;
+      return fmt::format("{} {} for minutes, but the overview has no problems", job.id, lack.value_or(""));
+    });
+  }
+
   Wrong judge_overview(const Shown& overview) {
+    if (Wrong wrong = judge_machines(overview)) return wrong;
+    if (Wrong wrong = judge_silence(overview)) return wrong;
     std::map<std::string, const Shown*> cause_of_node;
     for (const Shown& cause : items_at(overview, "RootCauses"))
       for (const Shown& node : items_at(cause, "Nodes"))

@@ -156,7 +156,8 @@ constexpr RuleRow cluster_rows[] = {
      rule_from<WrappedKeys, &RuleSetup::region, &RuleSetup::scenario>},
     {"NODESTATE", "The leader detects down nodes in time.", Scope::region, make_node_state},
     {"DIAGNOSIS",
-     "The diagnosis names each injected defect once, and calls no job healthy whose instances do not serve.",
+     "The diagnosis names each injected defect once, omits no lasting fault, and calls no job healthy whose instances "
+     "do not serve.",
      Scope::region,
      [](RuleSetup& setup) { return make_diagnosis(*setup.cluster, *setup.known_serving, *setup.committed); }},
     // Tasks
