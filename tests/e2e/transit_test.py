@@ -161,7 +161,7 @@ class TransitCase(support.TestCase):
 
 class TransitTest(TransitCase):
     def test_a_cluster_outlasts_a_sealed_vault_and_stores_no_key(self) -> None:
-        cluster = Cluster(self, clients=0, more=self.block)
+        cluster = Cluster(self, clients=0, more=self.block + 'telemetry { problem_interval = "250ms" }\n')
         old = cluster.leader()
         published = self.jwks(old)
         self.assertEqual(self.put(old).status, 200)
@@ -179,6 +179,7 @@ class TransitTest(TransitCase):
         self.assert_fails(old.get("/v1/var/app?stale"), "Vault is sealed")
         self.assertIn("root key cannot be decrypted", old.output())
         self.assertEqual(self.jwks(old), published)
+        wait_until(lambda: f'Server "{old.name}" cannot decrypt 1 ' in leader.nomad("operator", "problems")[1], "it is a problem")
 
         self.vault.unseal()
         self.assert_reads(old, "second")
