@@ -39,6 +39,11 @@ bool EvalBroker::has_woken_other_than(const model::Evaluation& eval) const {
          (behind != waiting_.end() && std::ranges::any_of(behind->second, is_woken));
 }
 
+bool EvalBroker::is_under_way(const std::string& eval_id) const {
+  const auto found = known_.find(eval_id);
+  return found != known_.end() && (found->second.deliveries == 0 || found->second.token != 0);
+}
+
 void EvalBroker::drop_delayed(const std::string& eval_id) {
   const auto found = known_.find(eval_id);
   if (found == known_.end() || by_wall_.erase({found->second.eval.wait_until.unix_ns, eval_id}) == 0) return;

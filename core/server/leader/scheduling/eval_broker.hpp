@@ -50,6 +50,12 @@ class EvalBroker {
   }
   /// Whether another blocked evaluation of the same job was woken and has yet to be handed out.
   bool has_woken_other_than(const model::Evaluation& eval) const;
+  /// Whether the evaluation awaits its first delivery, or is outstanding.
+  bool is_under_way(const std::string& eval_id) const;
+  /// Whether dequeue() would return an evaluation below this priority that has no precedence.
+  bool is_next_below(Now now, std::int32_t priority) const {
+    return !has_precedence(now) && !ready_.empty() && -std::get<0>(*ready_.begin()) < priority;
+  }
   /// Forgets an evaluation that was canceled while it waited for its time. Any other one is left as it is.
   void drop_delayed(const std::string& eval_id);
   /// The most urgent one that is ready and that these schedulers take: higher priority first, then the older.

@@ -74,6 +74,22 @@ bool has_due_evaluation(const state::State& state, const model::Job& job) {
   return found;
 }
 
+state::Ref<model::Evaluation> last_failures(const state::State& state, const model::Evaluation& blocked) {
+  if (!blocked.failed_tg_allocs.empty()) return state.eval(blocked.id);
+  const auto cause =
+      blocked.triggered_by == model::EvalTrigger::queued_allocs ? state.eval(blocked.previous_eval) : nullptr;
+  return cause != nullptr && !cause->failed_tg_allocs.empty() ? cause : nullptr;
+}
+
+bool holds_resources(const state::State& state, std::string_view namespace_, std::string_view job_id) {
+  bool found = false;
+  state.allocs_of_job(namespace_, job_id, [&](const state::Ref<model::Allocation>& alloc) {
+    found = !alloc->client_terminal();
+    return !found;
+  });
+  return found;
+}
+
 // The totals spare most jobs the search.
 bool has_stand_ins(const state::State& state, const model::Job* job) {
   if (job == nullptr || !job->is_service() || job->stop || job->version == 0) return false;

@@ -15,6 +15,12 @@ model::Evaluation evaluation_of(const model::Job& job, model::EvalTrigger trigge
 /// Whether the job has a pending evaluation that does not wait for a time.
 bool has_due_evaluation(const state::State& state, const model::Job& job);
 
+/// Returns the evaluation whose placement failures explain a blocked one: itself once it has run. May return null.
+state::Ref<model::Evaluation> last_failures(const state::State& state, const model::Evaluation& blocked);
+
+/// Whether the job has an allocation that has not ended on its client.
+bool holds_resources(const state::State& state, std::string_view namespace_, std::string_view job_id);
+
 /// Whether a node that joins or changes is to get the job: a system job that runs, or a sysbatch job until it is dead.
 bool follows_nodes(const model::Job& job);
 

@@ -14,12 +14,6 @@
 namespace core::server {
 namespace {
 
-// A node's devices change in number and health while its class stays, so an evaluation's verdict on that class may be
-// outdated. No evaluation has a verdict on the empty class, which therefore wakes all.
-std::string class_to_wake(const model::Node& node) {
-  return node.node_resources.devices.empty() ? node.computed_class : "";
-}
-
 constexpr std::size_t cancel_batch = 728;  // evaluations in one log entry
 constexpr std::size_t max_plan_queue = 4096;
 constexpr std::size_t max_placements_an_entry = 4096;  // a few megabytes
@@ -108,12 +102,19 @@ Instant Scheduling::deadline() const {
 void Scheduling::add_metrics(std::vector<base::Metric>& out) const {
   out.push_back(base::Metric::gauge_of("nomad.plan.queue_depth", static_cast<double>(plan_queue_.size())));
   add_broker_metrics(broker_, out);
-  add_blocked_metrics(blocked_, leader_.state(), out);
+  BlockedEvals all;
+  for (const auto& [job, eval] : blocked_.by_job()) all.block(eval);
+  for (const auto& eval : backlog_.evals()) all.block(eval);
+  add_blocked_metrics(all, leader_.state(), out);
   times_.add_metrics(out);
 }
 
 void Scheduling::applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) {
   if (may_free_volumes(leader_.state(), command)) look_again_at_blocked(now);
+  // With preemption, a job may fit a node that lacks free capacity.
+  if (const auto* const set = base::get_if<state::SetSchedulerConfig>(&command);
+      set != nullptr && set->config.preemption_config.batch_scheduler_enabled)
+    for (const auto& eval : backlog_.evals()) look_again_at_job(now, eval->namespace_, eval->job_id);
   base::visit(
       [&]<class T>(const T& what) {
         if constexpr (std::same_as<T, state::RegisterNode>) {
@@ -137,7 +138,7 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
         } else if constexpr (std::same_as<T, state::RegisterJob> || std::same_as<T, state::DeregisterJob>) {
           // A refused command stores no evaluation that could take the place of the blocked one.
           if (!what.eval || !result.error.empty()) return;
-          if (auto waiting = blocked_.untrack(what.eval->namespace_, what.eval->job_id))
+          if (auto waiting = untrack(what.eval->namespace_, what.eval->job_id))
             cancel(now, {*waiting}, "canceled because the job was changed", effects);
           take(now, {*what.eval}, effects);
         } else if constexpr (std::same_as<T, state::DeregisterNodes> || std::same_as<T, state::UpdateEvals> ||
@@ -179,7 +180,7 @@ void Scheduling::take(Now now, const state::Ref<model::Evaluation>& eval, Effect
   if (eval->status != model::EvalStatus::blocked) return;
   // A woken evaluation that has yet to run will see a later state than this one saw, so it replaces this one.
   const BlockedEvals::Blocked blocked =
-      broker_.has_woken_other_than(*eval) ? BlockedEvals::Blocked{nullptr, eval} : blocked_.block(eval);
+      broker_.has_woken_other_than(*eval) ? BlockedEvals::Blocked{nullptr, eval} : block(eval);
   if (blocked.run_now) broker_.enqueue(now, *blocked.run_now);
   if (blocked.duplicate)
     cancel(now, {*blocked.duplicate},
@@ -215,32 +216,16 @@ void Scheduling::evaluate_stranded(Now now, const std::set<std::string>& node_id
   if (!command.evals.empty()) leader_.propose(now, std::move(command), {}, effects);
 }
 
-// Room that appeared under the leader before woke evaluations in its memory alone. Those it did not come to are still
-// blocked in the state, and nothing would wake them again: each that may use a node that is there is looked at once
-// more.
-void Scheduling::look_again_at_blocked(Now now) {
-  std::set<std::string> classes;
-  leader_.state().nodes("", [&](const state::Ref<model::Node>& node) {
-    if (node->ready()) classes.insert(class_to_wake(*node));
-    return true;
-  });
-  for (const std::string& computed_class : classes)
-    run_again(now, blocked_.unblock(computed_class, leader_.state().index()));
-}
-
-void Scheduling::look_again_at_job(Now now, const std::string& namespace_, const std::string& job_id) {
-  if (const auto waiting = blocked_.untrack(namespace_, job_id)) run_again(now, {waiting});
-}
-
 void Scheduling::schedule(Now now, Effects& effects) {
   last_now_ = now;
   for (const std::uint64_t run : std::exchange(held_runs_, {}))
     if (runs_.contains(run)) compute_plan(now, run, effects);
   if (leader_.state().scheduler_config().pause_eval_broker) return;
   while (runs_.size() < leader_.config().schedulers.count + held_runs_.size() && !results_.is_full()) {
-    auto delivery = broker_.dequeue(now, leader_.config().schedulers);
+    auto delivery = dequeue(now);
     if (!delivery) return;
-    if (leader_.state().eval(delivery->eval.id) == nullptr) {  // an operator deleted it
+    // An operator may have deleted it.
+    if (leader_.state().eval(delivery->eval.id) == nullptr || backlog_.defer(leader_.state(), delivery->eval)) {
       cancel(now, broker_.ack(now, delivery->eval.id, delivery->token), superseded, effects);
       continue;
     }
@@ -415,6 +400,7 @@ void Scheduling::plan_done(Now now, std::uint64_t run, const model::PlanResult& 
 
 void Scheduling::finish(Now now, std::uint64_t run, std::vector<model::Evaluation> result, Effects& effects) {
   auto ended = runs_.extract(run);
+  if (result.back().status == model::EvalStatus::complete) backlog_.placed(result.back().id);
   auto then = [this, delivery = std::move(ended.mapped().delivery)](Now at, const Outcome& outcome, Effects& out) {
     if (!outcome.is_applied()) return nack(at, delivery, out);
     times_.acknowledged(at.instant, delivery);
@@ -476,25 +462,6 @@ void Scheduling::cancel(Now now, std::vector<model::Evaluation> evals, const std
     }
     leader_.propose(now, std::move(command), {}, effects);
   }
-}
-
-void Scheduling::capacity_changed(Now now, const std::string& node_id) {
-  const auto node = leader_.state().node(node_id);
-  if (!node || !node->ready()) return;
-  run_again(now, blocked_.unblock(node->computed_class, leader_.state().index()));
-}
-
-void Scheduling::node_changed(Now now, const std::string& node_id) {
-  const auto node = leader_.state().node(node_id);
-  if (node && node->ready()) run_again(now, blocked_.unblock(class_to_wake(*node), leader_.state().index()));
-}
-
-// Those that are still blocked: the state cancels some by itself, when a later one of their job was dealt with.
-void Scheduling::run_again(Now now, const std::vector<state::Ref<model::Evaluation>>& woken) {
-  for (const state::Ref<model::Evaluation>& eval : woken)
-    if (const auto stored = leader_.state().eval(eval->id);
-        stored != nullptr && stored->status == model::EvalStatus::blocked)
-      broker_.enqueue(now, *stored);
 }
 
 }  // namespace core::server

@@ -14,6 +14,7 @@
 #include "core/scheduler/attempt.hpp"
 #include "core/scheduler/scheduler.hpp"
 #include "core/server/leader/duty.hpp"
+#include "core/server/leader/scheduling/backlog.hpp"
 #include "core/server/leader/scheduling/blocked_evals.hpp"
 #include "core/server/leader/scheduling/eval_broker.hpp"
 #include "core/server/leader/scheduling/eval_results.hpp"
@@ -36,7 +37,7 @@ class Scheduling : public Duty {
   bool computed(Now now, world::ComputeToken token, Effects& effects) override;
 
   EvalBroker::Stats broker() const { return broker_.stats(); }
-  std::size_t blocked() const { return blocked_.size(); }
+  std::size_t blocked() const { return blocked_.size() + backlog_.size(); }
   std::size_t plans_waiting() const { return plan_queue_.size(); }
   void add_metrics(std::vector<base::Metric>& out) const;
 
@@ -54,6 +55,9 @@ class Scheduling : public Duty {
   void evaluate_stranded(Now now, const std::set<std::string>& node_ids, const std::vector<model::Evaluation>& chosen,
                          Effects& effects);
   void enqueue(Now now, const model::Evaluation& eval);
+  BlockedEvals::Blocked block(const state::Ref<model::Evaluation>& eval);
+  state::Ref<model::Evaluation> untrack(const std::string& namespace_, const std::string& job_id);
+  std::optional<EvalBroker::Delivery> dequeue(Now now);
   void capacity_changed(Now now, const std::string& node_id);
   void node_changed(Now now, const std::string& node_id);
   void look_again_at_blocked(Now now);
@@ -83,6 +87,7 @@ class Scheduling : public Duty {
   EvalBroker broker_;
   EvalResults results_{leader_};
   BlockedEvals blocked_;
+  Backlog backlog_;  // a job is in at most one of the two
   Rejections rejections_;
   SchedulingTimes times_;
   Instant unblock_failed_at_ = Instant::never();

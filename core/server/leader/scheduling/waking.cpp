@@ -1,0 +1,86 @@
+// The part of Scheduling that keeps blocked evaluations, and wakes them when capacity appears.
+#include <algorithm>
+
+#include "core/server/leader/scheduling/scheduling.hpp"
+
+namespace core::server {
+namespace {
+
+// A node's devices change in number and health while its class stays, so an evaluation's verdict on that class may be
+// outdated. No evaluation has a verdict on the empty class, which therefore wakes all.
+std::string class_to_wake(const model::Node& node) {
+  return node.node_resources.devices.empty() ? node.computed_class : "";
+}
+
+}  // namespace
+
+BlockedEvals::Blocked Scheduling::block(const state::Ref<model::Evaluation>& eval) {
+  auto earlier = backlog_.remove(state::job_key(eval->namespace_, eval->job_id));
+  BlockedEvals::Blocked out;
+  if (!backlog_.add(leader_.state(), eval))
+    out = blocked_.block(eval);
+  else if (earlier == nullptr)
+    earlier = blocked_.untrack(eval->namespace_, eval->job_id);
+  if (earlier != nullptr && earlier->id != eval->id) out.duplicate = earlier;
+  return out;
+}
+
+state::Ref<model::Evaluation> Scheduling::untrack(const std::string& namespace_, const std::string& job_id) {
+  const auto in_line = backlog_.remove(state::job_key(namespace_, job_id));
+  return in_line != nullptr ? in_line : blocked_.untrack(namespace_, job_id);
+}
+
+std::optional<EvalBroker::Delivery> Scheduling::dequeue(Now now) {
+  run_again(now, backlog_.wake(leader_.state(), [&](const std::string& id) { return broker_.is_under_way(id); }));
+  if (const auto deferred = backlog_.take_deferred(leader_.state())) broker_.enqueue(now, *deferred);
+  // A woken job stands for its whole line, which goes before lower priorities.
+  const auto goes_first = [&](const auto& run) {
+    const model::Evaluation& eval = run.second.delivery.eval;
+    return backlog_.is_woken(eval.id) && broker_.is_next_below(now, eval.priority);
+  };
+  if (std::ranges::any_of(runs_, goes_first)) return std::nullopt;
+  return broker_.dequeue(now, leader_.config().schedulers);
+}
+
+// Room that appeared under the leader before woke evaluations in its memory alone. Those it did not come to are still
+// blocked in the state, and nothing would wake them again: each that may use a node that is there is looked at once
+// more.
+void Scheduling::look_again_at_blocked(Now now) {
+  std::set<std::string> classes;
+  leader_.state().nodes("", [&](const state::Ref<model::Node>& node) {
+    if (!node->ready()) return true;
+    classes.insert(class_to_wake(*node));
+    backlog_.capacity_changed(leader_.state(), node->id);
+    return true;
+  });
+  for (const std::string& computed_class : classes)
+    run_again(now, blocked_.unblock(computed_class, leader_.state().index()));
+}
+
+void Scheduling::look_again_at_job(Now now, const std::string& namespace_, const std::string& job_id) {
+  if (const auto waiting = untrack(namespace_, job_id)) run_again(now, {waiting});
+}
+
+void Scheduling::capacity_changed(Now now, const std::string& node_id) {
+  const auto node = leader_.state().node(node_id);
+  if (!node || !node->ready()) return;
+  backlog_.capacity_changed(leader_.state(), node_id);
+  run_again(now, blocked_.unblock(node->computed_class, leader_.state().index()));
+}
+
+void Scheduling::node_changed(Now now, const std::string& node_id) {
+  const auto node = leader_.state().node(node_id);
+  if (!node || !node->ready()) return;
+  backlog_.capacity_changed(leader_.state(), node_id);
+  run_again(now, blocked_.unblock(class_to_wake(*node), leader_.state().index()));
+}
+
+// Those that are still blocked: the state cancels some by itself, when a later one of their job was dealt with.
+void Scheduling::run_again(Now now, const std::vector<state::Ref<model::Evaluation>>& woken) {
+  for (const state::Ref<model::Evaluation>& eval : woken)
+    if (const auto stored = leader_.state().eval(eval->id);
+        stored != nullptr && stored->status == model::EvalStatus::blocked)
+      broker_.enqueue(now, *stored);
+}
+
+}  // namespace core::server
