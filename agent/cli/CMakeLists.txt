@@ -9,12 +9,12 @@ target_sources(agent_cli
     allocs/alloc_checks.cpp allocs/alloc_commands.cpp allocs/alloc_exec.cpp allocs/alloc_format.cpp allocs/serving_format.cpp allocs/alloc_fs.cpp allocs/alloc_tell.cpp
     allocs/tail.cpp allocs/task_session.cpp allocs/terminal.cpp
     families/acl.cpp families/agent.cpp families/alloc.cpp families/deployment.cpp families/enterprise.cpp families/eval.cpp families/general.cpp
-    families/job.cpp families/namespace.cpp families/node.cpp families/operator.cpp families/scaling.cpp families/server.cpp families/service.cpp
+    families/job.cpp families/namespace.cpp families/node.cpp families/operator.cpp families/queue.cpp families/scaling.cpp families/server.cpp families/service.cpp
     families/setup.cpp families/system.cpp families/tls.cpp families/var.cpp
     jobs/deployment_commands.cpp jobs/deployment_format.cpp jobs/download.cpp jobs/eval_commands.cpp jobs/eval_delete.cpp jobs/eval_format.cpp
     jobs/format_files.cpp jobs/job_change_commands.cpp jobs/job_commands.cpp jobs/job_file.cpp jobs/job_format.cpp jobs/job_functions.cpp
     jobs/job_history.cpp jobs/job_init.cpp jobs/job_launch_commands.cpp jobs/job_restart.cpp jobs/job_run_commands.cpp jobs/job_start.cpp
-    jobs/job_tag.cpp jobs/monitor.cpp jobs/placement.cpp jobs/plan_format.cpp jobs/scaling_commands.cpp jobs/scaling_format.cpp
+    jobs/job_tag.cpp jobs/monitor.cpp jobs/placement.cpp jobs/plan_format.cpp jobs/gate_monitor.cpp jobs/queue_commands.cpp jobs/scaling_commands.cpp jobs/scaling_format.cpp
     jobs/job_hold.cpp jobs/live_problems.cpp jobs/problem_format.cpp jobs/service_commands.cpp
     namespaces/namespace_commands.cpp namespaces/namespace_file.cpp
     nodes/device_format.cpp nodes/node_commands.cpp nodes/node_drain.cpp nodes/node_format.cpp nodes/node_identity.cpp nodes/node_pool_commands.cpp nodes/node_settings.cpp
@@ -33,7 +33,7 @@ target_sources(agent_cli
     allocs/alloc_format.hpp allocs/serving_format.hpp allocs/tail.hpp allocs/task_session.hpp allocs/terminal.hpp
     connections/connections.hpp
     families/families.hpp
-    jobs/deployment_format.hpp jobs/download.hpp jobs/eval_format.hpp jobs/job_file.hpp jobs/job_format.hpp jobs/job_functions.hpp jobs/monitor.hpp
+    jobs/deployment_format.hpp jobs/download.hpp jobs/eval_format.hpp jobs/job_file.hpp jobs/job_format.hpp jobs/job_functions.hpp jobs/gate_monitor.hpp jobs/monitor.hpp
     jobs/placement.hpp jobs/plan_format.hpp jobs/live_problems.hpp jobs/problem_format.hpp jobs/scaling_format.hpp
     namespaces/namespace_file.hpp
     nodes/device_format.hpp nodes/node_format.hpp

@@ -10,13 +10,28 @@
 namespace agent::cli {
 namespace {
 
-constexpr std::span<const Command> (*families[])() = {acl_family,        agent_family,      alloc_family,
-                                                      deployment_family, eval_family,       general_family,
-                                                      job_family,        namespace_family,  node_family,
-                                                      operator_family,   scaling_family,    server_family,
-                                                      service_family,    setup_family,      system_family,
-                                                      tls_family,        var_family,        volumes::volume_family,
-                                                      enterprise_family, connection_family, cluster::cluster_family};
+constexpr std::span<const Command> (*families[])() = {acl_family,
+                                                      agent_family,
+                                                      alloc_family,
+                                                      deployment_family,
+                                                      eval_family,
+                                                      general_family,
+                                                      job_family,
+                                                      namespace_family,
+                                                      node_family,
+                                                      operator_family,
+                                                      queue_family,
+                                                      scaling_family,
+                                                      server_family,
+                                                      service_family,
+                                                      setup_family,
+                                                      system_family,
+                                                      tls_family,
+                                                      var_family,
+                                                      volumes::volume_family,
+                                                      enterprise_family,
+                                                      connection_family,
+                                                      cluster::cluster_family};
 
 std::string_view first_word(const Command& command) { return command.name.substr(0, command.name.find(' ')); }
 

@@ -5,6 +5,7 @@
 #include "core/api/agent/inspection.hpp"
 #include "core/api/catalogue.hpp"
 #include "core/api/cluster/routes.hpp"
+#include "core/api/jobs/job_gates.hpp"
 #include "core/api/jobs/job_holds.hpp"
 #include "core/api/namespaces/authority.hpp"
 #include "core/api/operator/archive_route.hpp"
@@ -58,6 +59,7 @@ constexpr Route table[] = {
     {Method::put, "/v1/job/:id/dispatch", By::leader, in_namespace("dispatch-job", Of::the_body), job_dispatch},
     {Method::put, "/v1/job/:id/dispatch/payload", By::leader, in_namespace("dispatch-job"), job_dispatch_payload},
     {Method::put, "/v1/job/:id/periodic/force", By::leader, in_namespace("force-periodic-job"), job_periodic_force},
+    {Method::get, "/v1/job/:id/gate", By::follower, in_namespace("read-job"), job_gate, Waits::for_a_change},
     {Method::put, "/v1/job/:id/hold", By::leader, in_namespace("register-job"), job_hold},
     {Method::put, "/v1/job/:id/release", By::leader, in_namespace("register-job"), job_release},
     {Method::put, "/v1/job/:id/revert", By::leader, in_namespace("revert-job", Of::the_body), job_revert},
@@ -68,6 +70,8 @@ constexpr Route table[] = {
     {Method::put, "/v1/job/:id", By::leader, ByHandler{"submit-job", "register-job"}, job_register},
     {Method::del, "/v1/job/:id", By::leader, in_namespace("deregister-job"), job_deregister},
     {Method::get, "/v1/nodes", By::follower, node("read"), nodes_list, Waits::for_a_change},
+    {Method::get, "/v1/queue/jobs", By::follower, in_namespace("list-jobs"), queue_jobs, Waits::for_a_change},
+    {Method::get, "/v1/queue/status", By::follower, as_operator("read"), queue_status},
     {Method::get, "/v1/node/pools", By::follower, AnyToken{}, node_pools_list, Waits::for_a_change},
     {Method::put, "/v1/node/pools", By::authority, ByHandler{"node-pool:write"}, node_pool_write},
     {Method::get, "/v1/node/pool/:id/nodes", By::follower, in_pool("read"), node_pool_nodes, Waits::for_a_change},

@@ -13,6 +13,7 @@ namespace {
 constexpr KeyRule pool_key_rules[] = {
     {"NodePool", "name", "", {}},
     {"NodePool", "scheduler_configuration", "scheduler_config", {}},
+    {"NodePool", "batch_queue_config", "batch_queue", {}},
     {"NodePool", "create_index", "", {}},
     {"NodePool", "modify_index", "", {}},
 };

@@ -23,9 +23,12 @@ constexpr UsedFields used_rows[] = {
      "spreads "
      "task_groups update periodic parameterized_job dispatched dispatch_idempotency_token payload meta nomad_token_id "
      "stop status "
-     "status_description stable version submit_time create_index modify_index job_modify_index ui version_tag"},
-    {"PeriodicConfig", "enabled spec specs spec_type prohibit_overlap time_zone"},
-    {"ParameterizedJobConfig", "payload meta_required meta_optional"},
+     "status_description stable version submit_time create_index modify_index job_modify_index ui version_tag "
+     "dependencies redeploy_version"},
+    {"PeriodicConfig", "enabled spec specs spec_type prohibit_overlap time_zone max_concurrent"},
+    {"ParameterizedJobConfig", "payload meta_required meta_optional max_concurrent"},
+    {"JobDependencies", "timeout jobs"},
+    {"JobDependency", "name status"},
     {"DispatchPayload", "file"},
     {"JobUiConfig", "description links"},
     {"JobUiLink", "label url"},
@@ -121,6 +124,9 @@ constexpr IgnoredField ignored_rows[] = {
 
 // What HashiCorp's Nomad does not support in a stored job.
 constexpr IgnoredField extension_rows[] = {
+    {"Job", "dependencies", "the dependency block"},
+    {"PeriodicConfig", "max_concurrent", "periodic.max_concurrent"},
+    {"ParameterizedJobConfig", "max_concurrent", "parameterized.max_concurrent"},
     {"Service", "only_serving", "service.only_serving"},
     {"ServiceCheck", "failures_before_critical", "check.failures_before_critical with the nomad provider"},
     {"ServiceCheck", "success_before_passing", "check.success_before_passing with the nomad provider"},

@@ -82,6 +82,32 @@ void check_count(const model::Job& job, const ValidateLimits& limits, Errors& ou
         fmt::format("total count was greater than configured job_max_count: {} > {}", wanted, limits.max_count));
 }
 
+void check_waits(const model::Job& job, Errors& out) {
+  constexpr std::size_t max_dependencies = 64;
+  const std::int32_t of_dispatches = job.parameterized_job ? job.parameterized_job->max_concurrent : 0;
+  if (of_dispatches < 0 || (job.periodic && job.periodic->max_concurrent < 0))
+    out.emplace_back("max_concurrent must not be negative");
+  if (of_dispatches > 0 && job.periodic)
+    out.emplace_back("The dispatches of a periodic job never end, so set max_concurrent in its periodic block instead");
+  if (!job.dependencies) return;
+  if (job.dependencies->timeout < Duration{}) out.emplace_back("Dependency timeout must not be negative");
+  if (job.dependencies->jobs.empty() || job.dependencies->jobs.size() > max_dependencies) {
+    out.push_back(fmt::format("A dependency block must have between 1 and {} job blocks", max_dependencies));
+    return;
+  }
+  std::set<std::string_view> seen;
+  for (const auto& [name, status] : job.dependencies->jobs) {
+    if (name.empty() || name.contains(' ') || checks::has_null(name))
+      out.emplace_back("The name of a dependency must be a job ID");
+    else if (name == job.id)
+      out.emplace_back("A job cannot depend on itself");
+    else if (!seen.insert(name).second)
+      out.push_back(fmt::format("Dependency \"{}\" is listed twice", name));
+    if (status != "jobComplete" && status != "jobFailed" && status != "jobRunning")
+      out.push_back(fmt::format("Dependency status must be jobComplete, jobFailed or jobRunning; got \"{}\"", status));
+  }
+}
+
 void check_launching(const model::Job& job, const ValidateLimits& limits, Errors& out) {
   const bool batch = job.runs_to_completion();
   if (job.periodic) {
@@ -156,6 +182,7 @@ Validation validate(const model::Job& job, const ValidateLimits& limits) {
   check_count(job, limits, out.errors);
   check_groups(job, out.errors);
   check_launching(job, limits, out.errors);
+  check_waits(job, out.errors);
   if (secret_providers(job).size() > max_secret_providers)
     out.errors.push_back(fmt::format("A job may use at most {} secret providers", max_secret_providers));
   checks::warnings(job, out.warnings);

@@ -5,6 +5,7 @@
 #include "core/scheduler/follow_ups.hpp"
 #include "core/scheduler/pass.hpp"
 #include "core/state/arrivals.hpp"
+#include "core/state/gates.hpp"
 #include "core/state/holds.hpp"
 
 namespace core::scheduler {
@@ -52,6 +53,8 @@ Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng 
   state::Ref<model::Job> job = snapshot.job(eval.namespace_, eval.job_id);
   // Only its children run. The evaluation is of a job with the same ID that has been purged.
   if (job != nullptr && (job->is_periodic() || job->is_parameterized()) && !eval.annotate_plan) job = nullptr;
+  // Whatever a waiting job still runs is left from before it was stopped or purged.
+  if (job != nullptr && !eval.annotate_plan && state::is_gated(snapshot, *job)) job = nullptr;
   if (job == nullptr || job->stop) {
     // Nothing is to run: no node has to be looked at.
     const Reconciled wanted = stop_job(snapshot, eval);

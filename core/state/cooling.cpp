@@ -46,6 +46,12 @@ class ColdJobsNamed {
   void also(const LaunchJob& command) {
     if (command.child) job(&*command.child);
   }
+  void also(const ChangeGates& command) {
+    for (const GateChange& change : command.changes) {
+      job(change.namespace_, change.job_id);
+      if (change.eval) eval(*change.eval);
+    }
+  }
   void also(const DeleteEvals& command) {
     for (const std::string& id : command.eval_ids) eval(id);
     for (const std::string& id : command.alloc_ids) alloc(id);

@@ -77,6 +77,9 @@ void Apply::put_eval(model::Evaluation eval) {
   } else {
     eval.create_index = index_;
     if (eval.create_time == 0) eval.create_time = unix_ns();
+    if (const auto gate = tables_.rows<JobGates>().empty() ? nullptr : gate_of(job_key(eval.namespace_, eval.job_id));
+        gate != nullptr && gate->waits() && gate->eval_id == eval.id)
+      eval.status_description = "waiting for dependencies, a free slot or its turn in the queue";
   }
   count_queued(eval);
   const bool placed_all = eval.status == model::EvalStatus::complete && eval.failed_tg_allocs.empty();

@@ -76,8 +76,13 @@ Apply::Error Apply::on(const RegisterJob& command) {
   if (auto error = check_enforced(command, before); !error.empty()) return error;
   if (command.once_per_token && is_token_used(tables_, job))
     return with_code(ErrorCode::conflict, "a job has been dispatched with this idempotency token");
-  register_job(job, evals);
-  keep_source(job, command.source);
+  if (auto error = command.scaling ? "" : check_has_no_cycle(job); !error.empty()) return error;
+  if (pass_to_gate(command, before)) {
+    register_job(job, evals);
+    keep_source(job, command.source);
+  } else {
+    evals.front().job_modify_index = before->job_modify_index;
+  }
   put_evals(evals);
   if (command.scaling) note_scaling(job, *command.scaling, command.drop_scaling_events);
   return {};
@@ -131,6 +136,7 @@ Apply::Error Apply::on(const LaunchJob& command) {
   touch_table(Table::periodic_launches);
   // Two leaders may both have had it in mind.
   if (!command.child || tables_.rows<Jobs>().contains(job_key(command.child->namespace_, command.child->id))) return {};
+  if (command.eval) begin_wait(*command.child, command.eval->id, false);
   register_job(*command.child, evals);
   put_evals(evals);
   return {};
@@ -152,6 +158,7 @@ Apply::Error Apply::on(const DeregisterJob& command) {
   } else if (before->stop) {
     job_modify_index = before->job_modify_index;
   } else {
+    drop_gate(Jobs::key(*before));
     model::Job stopped = *before;
     stopped.stop = true;
     stopped.stable = false;
@@ -213,6 +220,7 @@ void Apply::purge_job(const model::Job& job) {
   if (job.status != model::JobStatus::dead) count_child(job, job.status, model::JobStatus::dead);
   tables_.erase<Jobs>(key);
   erase_claims(job);
+  drop_gate(key);
   if (tables_.rows<PeriodicLaunches>().contains(key)) {
     tables_.erase<PeriodicLaunches>(key);
     touch_table(Table::periodic_launches);
@@ -240,6 +248,9 @@ void Apply::settle_job_status(const std::string& key, bool eval_deleted) {
   if (row == nullptr) return;
   const Ref<model::Job> before = row->value;
   auto status = status_of(*before, tables_.job_use(key), eval_deleted);
+  // An operator may have deleted the evaluation of a waiting job.
+  if (const auto gate = status == model::JobStatus::dead ? gate_of(key) : nullptr; gate != nullptr && gate->waits())
+    status = model::JobStatus::pending;
   // A held job has work to do, and must not be collected.
   if (status == model::JobStatus::dead && !before->stop)
     if (const model::JobSummary* const summary = summary_of(key); summary != nullptr && summary->held)

@@ -39,8 +39,11 @@ Apply::Error Apply::check_plan(const ApplyPlanResult& command) const {
     if (auto error = check_id("alloc job namespace", job->namespace_); !error.empty()) return error;
     if (auto error = check_id("alloc job", job->id); !error.empty()) return error;
   }
-  if (command.job != nullptr && !command.placements.empty())
+  if (command.job != nullptr && !command.placements.empty()) {
     if (auto error = check_is_not_held(command.job->namespace_, command.job->id); !error.empty()) return error;
+    if (const auto gate = gate_of(Jobs::key(*command.job)); gate != nullptr && gate->blocks())
+      return fmt::format("job \"{}\" may not start yet", command.job->id);
+  }
   if (command.deployment != nullptr)
     if (auto error = check_id("deployment", command.deployment->id); !error.empty()) return error;
   return check_evals(command.preemption_evals);

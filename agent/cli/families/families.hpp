@@ -27,6 +27,7 @@ std::span<const Command> job_family();
 std::span<const Command> namespace_family();
 std::span<const Command> node_family();
 std::span<const Command> operator_family();
+std::span<const Command> queue_family();
 std::span<const Command> scaling_family();
 std::span<const Command> server_family();
 std::span<const Command> service_family();

@@ -50,6 +50,9 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
   if (summary && job->is_object()) job->get_object()["JobSummary"] = *summary;
   call.output(format_job_basics(*job, call.io()));
   if (flags.brief) return 0;
+  if (text(*job, "Status") != "dead" || at(*job, "Dependencies").is_object())
+    if (const auto gate = call.api().get(job_path(id) + "/gate"); gate && !text(*gate, "Stage").empty())
+      call.output("\n" + text(*gate, "Description") + ".");
   if (!summary) return call.fail("Error querying job summary: " + summary.error().text);
   JobParts parts{.job = std::move(*job), .summary = std::move(*summary)};
   // HashiCorp's agents lack this route, and the other sections do not need it.

@@ -4,6 +4,7 @@
 
 #include "agent/cli/jobs/deployment_format.hpp"
 #include "agent/cli/jobs/live_problems.hpp"
+#include "agent/cli/jobs/gate_monitor.hpp"
 #include "agent/cli/jobs/placement.hpp"
 #include "agent/cli/output/times.hpp"
 
@@ -93,6 +94,7 @@ int monitor_evaluation(Call& call, std::string id, bool verbose) {
   std::string deployment;
   for (int followed = 0; followed < max_evaluations; ++followed) {
     EvalMonitor monitor(verbose);
+    GateMonitor gate;
     call.output(heading(call.io().now(), "Monitoring evaluation " + quoted(style.id(id))));
     Json eval;
     while (true) {
@@ -105,6 +107,7 @@ int monitor_evaluation(Call& call, std::string id, bool verbose) {
       auto allocs = call.api().get("/v1/evaluation/" + url_escaped(id) + "/allocations");
       if (!allocs) return call.fail(heading(call.io().now(), "Error reading allocations: " + allocs.error().text));
       for (const auto& line : monitor.update(eval, *allocs, call.io().now())) call.output(line);
+      if (const auto code = gate.update(call, eval)) return *code;
       if (EvalMonitor::ended(eval)) break;
       if (!eval.is_object())
         return call.fail(heading(call.io().now(), "Error reading evaluation: the response is not an evaluation"));

@@ -11,6 +11,7 @@
 #include "core/api/routes.hpp"
 #include "core/api/volumes/routes.hpp"
 #include "core/scheduler/reschedule.hpp"
+#include "core/state/gates.hpp"
 
 namespace core::api {
 namespace {
@@ -149,9 +150,17 @@ Outcome job_revert(Call& call) {
   if (!job.is_periodic() && !job.is_parameterized()) eval = new_eval(call, job, model::EvalTrigger::job_register);
   auto answer = registered(eval ? eval->id : "", warnings_text(*warnings), call.query.pretty());
   // Enforce the index so that a concurrent registration is not overwritten.
-  state::RegisterJob command{std::move(job), current->job_modify_index, std::move(eval), call.now.wall};
-  command.source = source_of(call.state(), **wanted, (*wanted)->version);
-  if (call.state().keeps_history()) command.reverts_to = (*wanted)->version;
+  state::RegisterJob command{std::move(job), current
+                             current->job_modify_index, std
+                             std::move(eval), call.now.wall};
+  command.source = source_of
+                             call.now.wall,
+                             {},
+                             source_of(call.state(), **wanted, (*wanted)->version);
+  if (call.state().keeps_history()) command.reverts_to = (*wanted)->version};
+  // A failed migration must not prevent a rollback.
+  command.skips_dependencies = command.job.dependencies && !current->runs_to_completion() && !current->stop &&
+                               !state::is_gated(call.state(), *current);
   return Write{std::move(command), std::move(answer), /*again_when_refused=*/true};
 }
 

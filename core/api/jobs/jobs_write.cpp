@@ -9,6 +9,7 @@
 
 #include "core/api/jobs/equivalent_job.hpp"
 #include "core/api/jobs/gateway_entries.hpp"
+#include "core/api/jobs/job_gates.hpp"
 #include "core/api/jobs/job_holds.hpp"
 #include "core/api/jobs/job_intake.hpp"
 #include "core/api/jobs/job_source.hpp"
@@ -26,6 +27,7 @@
 #include "core/jobspec/connect.hpp"
 #include "core/model/consul_wish.hpp"
 #include "core/scheduler/sticky_volumes.hpp"
+#include "core/server/leader/gates/dependencies.hpp"
 #include "core/server/leader/launches.hpp"
 #include "core/server/requests/dry_run.hpp"
 #include "core/server/requests/row_limits.hpp"
@@ -162,6 +164,8 @@ std::expected<Intake, Outcome> checked_job(const Call& call, json::object& body,
   auto warnings = admit_job(call, *job);
   if (!warnings) return std::unexpected(std::move(warnings.error()));
   if (!missing.empty()) warnings->push_back("this token cannot run the job, which needs " + missing);
+  if (const std::string why = refusal_of_dependencies(call.state(), *job); !why.empty())
+    return std::unexpected(failure(400, why));
   keep_if_equivalent(*job, call.state().job(job->namespace_, job->id).get());
   return Intake{std::move(*job), std::move(*warnings)};
 }
@@ -337,9 +341,13 @@ Outcome job_register(Call& call) {
   // If the request has no source, copy it from a matching earlier version, because that version is eventually deleted.
   if (stored != nullptr && member(*body, "Submission") == nullptr)
     *source = source_of(call.state(), job, stored->version);
+  const bool are_met = job.dependencies && server::are_dependencies_met(call.state(), job);
+  // Nothing else tells a caller that the stored job is still the old one.
+  if (job.dependencies && !are_met && stored != nullptr) warn_of_wait(call, job, intake->warnings);
   auto answer = registered(eval ? eval->id : "", warnings_text(intake->warnings), call.query.pretty());
-  return Write{state::RegisterJob{std::move(job), *enforced, std::move(eval), call.now.wall, {}, std::move(*source)},
-               std::move(answer), again};
+  state::RegisterJob command{std::move(job), *enforced, std::move(eval), call.now.wall, {}, std::move(*source)};
+  command.skips_dependencies = are_met;
+  return Write{std::move(command), std::move(answer), again};
 }
 
 Outcome jobs_register(Call& call) { return job_register(call); }
@@ -411,6 +419,7 @@ Outcome job_plan(Call& call) {
   if (!intake) return std::move(intake.error());
   model::Job& job = intake->job;
   if (std::string why = refusal_of_size(job); !why.empty()) return failure(413, std::move(why));
+  warn_of_wait(call, job, intake->warnings);
   if (*is_whole) return plan_whole_deployment(call, job, std::move(intake->warnings), *diff);
   if (!spend_on_planning(call, job)) return over_budget(call.budget);
   auto scheduled = server::dry_run(call.state(), job, call.view.knows_deployments(), call.now, call.rng);

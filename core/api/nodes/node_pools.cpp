@@ -8,6 +8,7 @@
 #include "core/api/routes.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
+#include "core/server/leader/gates/batch_queue.hpp"
 #include "core/state/shortlists.hpp"
 #include "core/state/watch.hpp"
 
@@ -38,7 +39,8 @@ std::string refusal_of(const model::NodePool& pool) {
   const std::string algorithm = pool.scheduler_configuration ? pool.scheduler_configuration->scheduler_algorithm : "";
   if (!algorithm.empty() && algorithm != "binpack" && algorithm != "spread")
     return fmt::format("invalid scheduler algorithm: {}", algorithm);
-  return {};
+  const std::string of_queue = pool.batch_queue_config ? server::refusal_of_queue(*pool.batch_queue_config) : "";
+  return of_queue.empty() ? "" : "batch_queue: " + of_queue;
 }
 
 /// Returns the blocking query index for node pools. It includes the nodes table, because registering a node can create

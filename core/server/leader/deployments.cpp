@@ -10,6 +10,7 @@
 #include "core/scheduler/reschedule.hpp"
 #include "core/scheduler/roster.hpp"
 #include "core/server/leader/rollback.hpp"
+#include "core/state/gates.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/shortlists.hpp"
 #include "core/state/watch.hpp"
@@ -258,9 +259,11 @@ Deployments::Sight Deployments::sight_of(Now now, const model::Deployment& deplo
 
 bool Deployments::has_been_evaluated_since(const model::Job& job, std::uint64_t index) const {
   if (index == 0) return true;
+  const auto gate = state::gate_of(leader_.state(), job);
   bool found = false;
   leader_.state().evals_of_job(job.namespace_, job.id, [&](const state::Ref<model::Evaluation>& eval) {
     const bool is_delayed = eval->status == model::EvalStatus::pending && eval->wait_until.is_set();
+    if (gate != nullptr && gate->update != nullptr && gate->eval_id == eval->id) return true;  // it has not run
     found = eval->status != model::EvalStatus::canceled && !is_delayed &&
             (eval->snapshot_index != 0 ? eval->snapshot_index : eval->create_index) >= index;
     return !found;

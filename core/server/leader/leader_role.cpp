@@ -44,6 +44,7 @@ model::AutopilotConfig LeaderRole::autopilot_config() const {
 void LeaderRole::add_metrics(std::vector<base::Metric>& out) const {
   for (const auto& [name, total] : counted_) out.push_back(base::Metric::counter_of(name.c_str(), total));
   if (!leadership_) return;
+  leadership_->get<Gates>().add_metrics(out);
   leadership_->get<Scheduling>().add_metrics(out);
   const auto& nodes = leadership_->get<Nodes>();
   out.push_back(base::Metric::gauge_of("nomad.heartbeat.active", static_cast<double>(nodes.watched())));

@@ -17,6 +17,7 @@
 #include "core/server/leader/deployments.hpp"
 #include "core/server/leader/drains.hpp"
 #include "core/server/leader/duty.hpp"
+#include "core/server/leader/gates/gates.hpp"
 #include "core/server/leader/handover_watch.hpp"
 #include "core/server/leader/keyring.hpp"
 #include "core/server/leader/launches.hpp"
@@ -110,7 +111,7 @@ class DutyList {
 
 class Leadership : public DutyList<Restoring, Nodes, UnresponsiveNodes, PeerSet, Drains, HandoverWatch, Deployments,
                                    Launches, Collection, Keyring, Certificates, VariableLocks, Replication, CsiClaims,
-                                   RollingRestarts, Rebalancing, Scheduling, MissedEvaluations> {
+                                   RollingRestarts, Rebalancing, Gates, Scheduling, MissedEvaluations> {
  public:
   using DutyList::DutyList;
 

@@ -25,6 +25,7 @@ struct TypeOf {
   std::string_view operator()(const state::DeleteEvals&) const { return "JobBatchDeregistered"; }
   std::string_view operator()(const state::UpdateEvals&) const { return "EvaluationUpdated"; }
   std::string_view operator()(const state::HoldJob&) const { return "EvaluationUpdated"; }
+  std::string_view operator()(const state::ChangeGates&) const { return "EvaluationUpdated"; }
   std::string_view operator()(const state::ApplyPlanResult&) const { return "PlanResult"; }
   std::string_view operator()(const state::UpdateAllocsFromClient&) const { return "AllocationUpdated"; }
   std::string_view operator()(const state::UpdateDesiredTransition&) const { return "AllocationUpdateDesiredStatus"; }

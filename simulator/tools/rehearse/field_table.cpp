@@ -9,12 +9,15 @@ constexpr FieldRow rows_of_fields[] = {
     {.type = "Job",
      .copied = "region namespace_ id parent_id name type priority all_at_once datacenters node_pool constraints "
                "affinities spreads task_groups update periodic parameterized_job dispatched stop status "
-               "status_description stable version submit_time create_index modify_index job_modify_index version_tag",
+               "status_description stable version submit_time create_index modify_index job_modify_index version_tag "
+               "dependencies redeploy_version",
      .harmless = "dispatch_idempotency_token payload meta consul_token consul_namespace vault_token vault_namespace "
                  "nomad_token_id ui"},
     {.type = "JobVersionTag", .copied = "name description tagged_time kept"},
-    {.type = "PeriodicConfig", .copied = "enabled spec specs spec_type prohibit_overlap time_zone"},
-    {.type = "ParameterizedJobConfig", .copied = "payload meta_required meta_optional"},
+    {.type = "PeriodicConfig", .copied = "enabled spec specs spec_type prohibit_overlap time_zone max_concurrent"},
+    {.type = "ParameterizedJobConfig", .copied = "payload meta_required meta_optional max_concurrent"},
+    {.type = "JobDependencies", .copied = "timeout jobs"},
+    {.type = "JobDependency", .copied = "name status"},
     {.type = "Constraint", .copied = "l_target r_target operand"},
     {.type = "Affinity", .copied = "l_target r_target operand weight"},
     {.type = "Spread", .copied = "attribute weight spread_target"},
@@ -111,9 +114,15 @@ constexpr FieldRow rows_of_fields[] = {
      .copied = "enabled_task_drivers disabled_task_drivers enabled_network_modes disabled_network_modes"},
     {.type = "NamespaceNodePools", .copied = "default_ allowed denied"},
 
-    // These three are restored as they are.
+    // These are restored as they are.
     {.type = "NodePool",
-     .copied = "name description meta scheduler_configuration node_identity_ttl create_index modify_index"},
+     .copied = "name description meta scheduler_configuration node_identity_ttl create_index modify_index "
+               "batch_queue_config"},
+    {.type = "BatchQueueConfig", .copied = "constraint_timeout fifo dynamic_priority"},
+    {.type = "DynamicPriority", .copied = "calc_interval tenant_fairshare age job_size"},
+    {.type = "TenantFairshare", .copied = "tenant_type metadata_key cpu_weight memory_weight exclude_alloc_statuses"},
+    {.type = "QueueAge", .copied = "weight max"},
+    {.type = "QueueJobSize", .copied = "cpu_weight cpu_max memory_weight memory_max"},
     {.type = "NodePoolSchedulerConfig", .copied = "scheduler_algorithm memory_oversubscription_enabled"},
     {.type = "SchedulerConfig",
      .copied = "scheduler_algorithm preemption_config memory_oversubscription_enabled reject_job_registration "

@@ -116,13 +116,9 @@ Backlog::Eval Backlog::remove(const std::string& job_key) {
 }
 
 void Backlog::capacity_changed(const state::State& state, const std::string& node_id) {
-  const bool is_first_at_index = changes_.empty() || changes_.rbegin()->first != state.index();
-  const std::uint64_t before = std::exchange(changed_at_[node_id], state.index());
-  if (before == state.index()) return;
-  changes_.erase({before, node_id});
+  changes_.erase({std::exchange(changed_at_[node_id], state.index()), node_id});
   changes_.emplace(state.index(), node_id);
-  if (!is_first_at_index) return;
-  for (const auto& [id, line] : lines_) active_.insert(id);
+  if (!changed_since_) changed_since_ = Indexed{state.index(), ""};
   if (changes_.size() > 2 * state.node_count())
     std::erase_if(changes_, [&](const Indexed& change) {
       return state.node(change.second) == nullptr && changed_at_.erase(change.second) > 0;
@@ -169,6 +165,11 @@ Backlog::Eval Backlog::next_of(const state::State& state, Line& line) {
 std::vector<Backlog::Eval> Backlog::wake(const state::State& state,
                                          base::FunctionRef<bool(const std::string&)> is_running) {
   std::vector<Eval> out;
+  if (const auto since = std::exchange(changed_since_, std::nullopt))
+    for (auto& [id, line] : lines_) {
+      line.cursor = std::min(line.cursor, *since);
+      active_.insert(id);
+    }
   std::erase_if(active_, [&](LineId id) {
     Line& line = lines_.at(id);
     if (is_woken(line.woken) && is_running(line.woken)) return false;

@@ -77,6 +77,7 @@ class Backlog {
   std::map<LineId, std::set<Indexed>> deferred_;
   std::set<Indexed> changes_;  // the last one of each node
   std::map<std::string, std::uint64_t> changed_at_;
+  std::optional<Indexed> changed_since_;  // the last wake()
 };
 
 }  // namespace core::server

@@ -9,6 +9,7 @@
 #include "core/scheduler/late_update.hpp"
 #include "core/scheduler/reschedule.hpp"
 #include "core/scheduler/rollout.hpp"
+#include "core/state/gates.hpp"
 #include "core/state/shortlists.hpp"
 
 namespace core::server {
@@ -68,7 +69,7 @@ std::optional<model::EvalTrigger> trigger_of(const state::State& state, const mo
 bool has_due_evaluation(const state::State& state, const model::Job& job) {
   bool found = false;
   state.evals_of_job(job.namespace_, job.id, [&](const state::Ref<model::Evaluation>& eval) {
-    found = eval->status == model::EvalStatus::pending && !eval->wait_until.is_set();
+    found = eval->status == model::EvalStatus::pending && !eval->wait_until.is_set() && !state::is_gated(state, *eval);
     return !found;
   });
   return found;

@@ -9,6 +9,7 @@
 #include "core/scheduler/scheduler.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/server/requests/dry_run.hpp"
+#include "core/state/gates.hpp"
 #include "core/state/shortlists.hpp"
 
 namespace core::server {
@@ -36,6 +37,11 @@ bool may_free_volumes(const state::State& state, const state::Command& command) 
   return base::holds_alternative<state::PutCsiVolume>(command) ||
          base::holds_alternative<state::DeleteHostVolume>(command) ||
          base::holds_alternative<state::DeleteHostVolumeClaim>(command);
+}
+
+bool is_of_waiting_update(const state::State& state, const model::Evaluation& eval) {
+  const auto gate = state.row<state::JobGates>(state::job_key(eval.namespace_, eval.job_id));
+  return gate != nullptr && gate->update != nullptr && gate->eval_id == eval.id;
 }
 
 // One pass of the scheduler, to be run on any thread.
@@ -109,12 +115,16 @@ void Scheduling::add_metrics(std::vector<base::Metric>& out) const {
   times_.add_metrics(out);
 }
 
-void Scheduling::applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) {
+void Scheduling::look_again_after(Now now, const state::Command& command) {
   if (may_free_volumes(leader_.state(), command)) look_again_at_blocked(now);
   // With preemption, a job may fit a node that lacks free capacity.
   if (const auto* const set = base::get_if<state::SetSchedulerConfig>(&command);
       set != nullptr && set->config.preemption_config.batch_scheduler_enabled)
     for (const auto& eval : backlog_.evals()) look_again_at_job(now, eval->namespace_, eval->job_id);
+}
+
+void Scheduling::applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) {
+  look_again_after(now, command);
   base::visit(
       [&]<class T>(const T& what) {
         if constexpr (std::same_as<T, state::RegisterNode>) {
@@ -132,12 +142,17 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
             // While it is paused, repairs use the old version, which may have room where the new one had none.
             if (const auto deployment = leader_.state().deployment(what.deployment_id); deployment && !what.eval)
               look_again_at_job(now, deployment->namespace_, deployment->job_id);
+        } else if constexpr (std::same_as<T, state::ChangeGates>) {
+          for (const state::GateChange& change : what.changes)
+            if (change.eval) take(now, {*change.eval}, effects);
         } else if constexpr (std::same_as<T, state::DrainNode>) {
           take(now, what.evals, effects);
           node_changed(now, what.node_id);
         } else if constexpr (std::same_as<T, state::RegisterJob> || std::same_as<T, state::DeregisterJob>) {
           // A refused command stores no evaluation that could take the place of the blocked one.
           if (!what.eval || !result.error.empty()) return;
+          // While an update waits, the running version still needs its blocked evaluation.
+          if (is_of_waiting_update(leader_.state(), *what.eval)) return;
           if (auto waiting = untrack(what.eval->namespace_, what.eval->job_id))
             cancel(now, {*waiting}, "canceled because the job was changed", effects);
           take(now, {*what.eval}, effects);
@@ -189,6 +204,7 @@ void Scheduling::take(Now now, const state::Ref<model::Evaluation>& eval, Effect
 
 // System jobs go first on a node that becomes available, because other jobs could fill it and they can use no other.
 void Scheduling::enqueue(Now now, const model::Evaluation& eval) {
+  if (state::is_gated(leader_.state(), eval)) return;
   broker_.enqueue(now, eval);
   if ((model::job_type(eval.type) != model::JobType::system &&
        model::job_type(eval.type) != model::JobType::sysbatch) ||

@@ -60,6 +60,7 @@ class Scheduling : public Duty {
   std::optional<EvalBroker::Delivery> dequeue(Now now);
   void capacity_changed(Now now, const std::string& node_id);
   void node_changed(Now now, const std::string& node_id);
+  void look_again_after(Now now, const state::Command& command);
   void look_again_at_blocked(Now now);
   void look_again_at_job(Now now, const std::string& namespace_, const std::string& job_id);
   void run_again(Now now, const std::vector<state::Ref<model::Evaluation>>& woken);
