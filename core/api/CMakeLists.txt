@@ -25,7 +25,7 @@ target_sources(core_api
     acl/acl_settings.hpp acl/acl_shapes.hpp acl/author.hpp acl/client_assertion.hpp acl/identity.hpp acl/login.hpp
     agent/events.hpp agent/inspection.hpp agent/metric_labels.hpp agent/metrics.hpp
     allocs/alloc_health.hpp allocs/content_type.hpp allocs/purged.hpp allocs/task_events.hpp
-    jobs/equivalent_job.hpp jobs/gateway_entries.hpp jobs/job_gates.hpp jobs/job_holds.hpp jobs/job_intake.hpp jobs/job_source.hpp jobs/job_text.hpp jobs/parsed_job.hpp jobs/payload.hpp jobs/scaling.hpp jobs/server_fields.hpp jobs/spec.hpp
+    jobs/equivalent_job.hpp jobs/gateway_entries.hpp jobs/job_gates.hpp jobs/job_holds.hpp jobs/job_redeploy.hpp jobs/job_intake.hpp jobs/job_source.hpp jobs/job_text.hpp jobs/parsed_job.hpp jobs/payload.hpp jobs/scaling.hpp jobs/server_fields.hpp jobs/spec.hpp
     namespaces/authority.hpp namespaces/namespaces.hpp namespaces/other_regions.hpp
     nodes/node_address.hpp nodes/usage.hpp
     operator/archive_route.hpp operator/root_key_steps.hpp

@@ -7,6 +7,7 @@
 #include "core/api/cluster/routes.hpp"
 #include "core/api/jobs/job_gates.hpp"
 #include "core/api/jobs/job_holds.hpp"
+#include "core/api/jobs/job_redeploy.hpp"
 #include "core/api/namespaces/authority.hpp"
 #include "core/api/operator/archive_route.hpp"
 #include "core/api/overview/history.hpp"
@@ -62,6 +63,7 @@ constexpr Route table[] = {
     {Method::get, "/v1/job/:id/gate", By::follower, in_namespace("read-job"), job_gate, Waits::for_a_change},
     {Method::put, "/v1/job/:id/hold", By::leader, in_namespace("register-job"), job_hold},
     {Method::put, "/v1/job/:id/release", By::leader, in_namespace("register-job"), job_release},
+    {Method::put, "/v1/job/:id/redeploy", By::leader, in_namespace("register-job"), job_redeploy},
     {Method::put, "/v1/job/:id/revert", By::leader, in_namespace("revert-job", Of::the_body), job_revert},
     {Method::put, "/v1/job/:id/stable", By::leader, in_namespace("stable-job", Of::the_body), job_stable},
     {Method::put, "/v1/job/:id/versions/:tag/tag", By::leader, in_namespace("tag-job-version"), job_tag},

@@ -277,7 +277,7 @@ std::vector<std::string> ignored_warnings(const model::Job& job) {
 }
 
 bool is_extension(const Type& type, const Field& field) {
-  return field.omit_empty && row_in(extension_rows, type, field) != nullptr;
+  return field.omit_empty && (field.name == "redeploy_version" || row_in(extension_rows, type, field) != nullptr);
 }
 
 std::vector<std::string> extensions_used(const model::Job& job) {

@@ -128,6 +128,7 @@ bool needs_replacement(const model::Job& before, const model::Job& after, std::s
   const model::TaskGroup* const old_group = before.find_group(group);
   const model::TaskGroup* const new_group = after.find_group(group);
   if (old_group == nullptr || new_group == nullptr) return true;
+  if (before.redeploy_version != after.redeploy_version) return true;
   if (!same_group(*old_group, *new_group)) return true;
   return std::ranges::any_of(new_group->tasks, [&](const model::Task& task) {
     const model::Task* const old_task = old_group->find_task(task.name);

@@ -12,6 +12,7 @@ int job_history(Call& call);
 int job_init(Call& call);
 int job_inspect(Call& call);
 int job_hold(Call& call);
+int job_redeploy(Call& call);
 int job_release(Call& call);
 int job_periodic_force(Call& call);
 int job_plan(Call& call);
@@ -103,6 +104,12 @@ constexpr Command job_commands[] = {
      .synopsis = "Promote the canaries of a job",
      .help = "Promotes the newest deployment of a job. All canaries must be healthy.",
      .run = job_promote},
+    {.name = "job redeploy",
+     .arguments = "[options] <job>",
+     .synopsis = "Deploy an unchanged job again",
+     .help = "Replaces all allocations of a service or system job under its update block, with canaries, health\n"
+             "checks and auto_revert. The servers do the work, so it continues if this command is interrupted.",
+     .run = job_redeploy},
     {.name = "job release",
      .arguments = "[options] <job>",
      .synopsis = "Release a held job",

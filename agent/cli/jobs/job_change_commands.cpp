@@ -60,6 +60,21 @@ int job_revert(Call& call) {
   return 0;
 }
 
+int job_redeploy(Call& call) {
+  bool detach = false, verbose = false;
+  call.flags.add("detach", detach, "Return immediately instead of monitoring the deployment.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
+  if (!call.parse_one("<job>")) return call.exit();
+  const auto job = find_job(call, trimmed(call.args[0]));
+  if (!job) return job.error();
+  const auto answer = call.api().put("/v1/job/" + url_escaped(*job) + "/redeploy");
+  if (!answer) return call.fail("Error redeploying job: " + answer.error().text);
+  print_warnings_to_stderr(call, *answer);
+  if (!detach) return monitor_evaluation(call, text(*answer, "EvalID"), verbose);
+  call.output("Evaluation ID: " + text(*answer, "EvalID"));
+  return 0;
+}
+
 int job_scale(Call& call) {
   bool detach = false, verbose = false;
   std::int64_t check_index = 0;

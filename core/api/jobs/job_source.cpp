@@ -26,6 +26,7 @@ std::string source_key(const std::string& namespace_, const std::string& id, std
 
 bool says_the_same(const model::Job& stored, model::Job job) {
   job.stop = stored.stop;
+  job.redeploy_version = stored.redeploy_version;
   job.nomad_token_id = stored.nomad_token_id;
   job.version_tag = stored.version_tag;
   return !state::spec_changed(stored, std::move(job));

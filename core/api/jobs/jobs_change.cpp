@@ -6,6 +6,7 @@
 
 #include "core/api/jobs/gateway_entries.hpp"
 #include "core/api/jobs/job_intake.hpp"
+#include "core/api/jobs/job_redeploy.hpp"
 #include "core/api/jobs/job_source.hpp"
 #include "core/api/jobs/spec.hpp"
 #include "core/api/routes.hpp"
@@ -24,6 +25,33 @@ std::expected<bool, Answer> switch_of(const Call& call, std::string_view name) {
   if (said) return *said;
   return std::unexpected(
       failure(400, fmt::format("Failed to parse value of \"{}\" ({}) as a bool", name, said.error())));
+}
+
+// Registers a stored version as the newest version.
+Outcome register_again(Call& call, const model::Job& current, const model::Job& wanted) {
+  if (!volumes::may_use_volumes(call, wanted)) return permission_denied();
+  const auto warnings = admit_job(call, wanted);
+  if (!warnings) return warnings.error();
+  if (auto writing = write_gateway_entries(call, wanted)) return std::move(*writing);
+  model::Job job = wanted;
+  job.version_tag.reset();
+  job.stable = false;  // the new version becomes stable when its deployment succeeds
+  note_submitter(call, &current, job);
+  job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
+  std::optional<model::Evaluation> eval;
+  if (!job.is_periodic() && !job.is_parameterized()) eval = new_eval(call, job, model::EvalTrigger::job_register);
+  auto answer = registered(eval ? eval->id : "", warnings_text(*warnings), call.query.pretty());
+  // Enforce the index so that a concurrent registration is not overwritten.
+  state::RegisterJob command{std::move(job),
+                             current.job_modify_index,
+                             std::move(eval),
+                             call.now.wall,
+                             {},
+                             source_of(call.state(), wanted, wanted.version)};
+  // A failed migration must not prevent a rollback.
+  command.skips_dependencies = command.job.dependencies && !current.runs_to_completion() && !current.stop &&
+                               !state::is_gated(call.state(), current);
+  return Write{std::move(command), std::move(answer), /*again_when_refused=*/true};
 }
 
 }  // namespace
@@ -137,31 +165,28 @@ Outcome job_revert(Call& call) {
     if (std::cmp_not_equal(*enforced, current->version))
       return failure(500, fmt::format("Current job has version {}; enforcing version {}", current->version, *enforced));
   }
-  if (!volumes::may_use_volumes(call, **wanted)) return denied_without(volumes::missing_capability(call, **wanted));
-  const auto warnings = admit_job(call, **wanted);
-  if (!warnings) return warnings.error();
-  if (auto writing = write_gateway_entries(call, **wanted)) return std::move(*writing);
-  model::Job job = **wanted;
-  job.version_tag.reset();
-  job.stable = false;  // the new version becomes stable when its deployment succeeds
-  note_submitter(call, current.get(), job);
-  job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
-  std::optional<model::Evaluation> eval;
-  if (!job.is_periodic() && !job.is_parameterized()) eval = new_eval(call, job, model::EvalTrigger::job_register);
-  auto answer = registered(eval ? eval->id : "", warnings_text(*warnings), call.query.pretty());
-  // Enforce the index so that a concurrent registration is not overwritten.
-  state::RegisterJob command{std::move(job), current
+  return register_again(call, **wanted)) return denied_without(volumes::missing_capability(call, **wanted));
+  const auto warnings = admit_job(callcurrent, **wanted);
+}
+
+Outcome job_redeploy(Call& call) {
+  if (auto refused = refused_by_operators(call)) return std::move(*refused);
+  const auto current = call.state().job(call.namespace_(), call.id);
+  if (current == nullptr) return failure(404, "job not found");
+  if (current->runs_to_completion()) return failure(400, "only service and system jobs can be redeployed");
+  if (current->stop) return failure(400, fmt::format("job), current
                              current->job_modify_index, std
                              std::move(eval), call.now.wall};
   command.source = source_of
                              call.now.wall,
                              {},
-                             source_of(call.state(), **wanted, (*wanted)->version);
-  if (call.state().keeps_history()) command.reverts_to = (*wanted)->version};
-  // A failed migration must not prevent a rollback.
-  command.skips_dependencies = command.job.dependencies && !current->runs_to_completion() && !current->stop &&
-                               !state::is_gated(call.state(), *current);
-  return Write{std::move(command), std::move(answer), /*again_when_refused=*/true};
+                             source_of \"{}\" is stopped", call.id));
+  if (const auto gate = state::gate_of(call.state(), *current);
+  if (call.state().keeps_history()) command.reverts_to = (*wanted)->version}; gate != nullptr && gate->waits())
+    return failure(400, fmt::format("job \"{}\" has a version that waits for its dependencies", call.id));
+  model::Job job = *current;
+  job.redeploy_version = current->version + 1;
+  return register_again(call, *current, job);
 }
 
 Outcome job_stable(Call& call) {
