@@ -167,6 +167,9 @@ void imply_of_service(const model::Service& service, model::TaskGroup& group) {
   if (service.provider == "nomad") {
     add_implied(group.constraints, "${attr.nomad.service_discovery}", "=", "true");
     if (!service.checks.empty()) add_implied(group.constraints, "${attr.nomad.version}", "semver", ">= 1.4.0");
+    // An older client would run a TCP check instead.
+    if (std::ranges::count(service.checks, "script", &model::ServiceCheck::type) > 0)
+      add_implied(group.constraints, "${attr.nomad.script_checks}", "=", "true");
   } else {
     add_implied(group.constraints, model::consul_target, model::consul_operand, model::consul_versions);
   }

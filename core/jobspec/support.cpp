@@ -128,6 +128,7 @@ constexpr IgnoredField extension_rows[] = {
     {"PeriodicConfig", "max_concurrent", "periodic.max_concurrent"},
     {"ParameterizedJobConfig", "max_concurrent", "parameterized.max_concurrent"},
     {"Service", "only_serving", "service.only_serving"},
+    {"ServiceCheck", "type", "script checks with the nomad provider"},
     {"ServiceCheck", "failures_before_critical", "check.failures_before_critical with the nomad provider"},
     {"ServiceCheck", "success_before_passing", "check.success_before_passing with the nomad provider"},
     {"UpdateStrategy", "start_before_stop", "update.start_before_stop"},
@@ -240,6 +241,8 @@ class IgnoredFinder {
     if (field.name == "embedded_tmpl") return static_cast<const std::string*>(field.in(at))->contains("|serving");
     if (field.name == "failures_before_critical" || field.name == "success_before_passing")
       return service_->provider == "nomad";
+    if (field.name == "type")
+      return service_->provider == "nomad" && static_cast<const model::ServiceCheck*>(at)->type == "script";
     if (field.name == "cluster") return *static_cast<const std::string*>(field.in(at)) != "default";
     return true;
   }

@@ -77,9 +77,9 @@ void check_of_nomad(const model::ServiceCheck& check, Errors& out) {
 
 void check_check(const model::ServiceCheck& check, const model::Service& service, Errors& out) {
   const bool nomad = service.provider == "nomad";
-  if (!is_one_of(check.type, "http", "tcp") && (nomad || !is_one_of(check.type, "grpc", "script")))
+  if (!is_one_of(check.type, "http", "tcp", "script") && (nomad || check.type != "grpc"))
     out.push_back(fmt::format("invalid check type (\"{}\"), must be one of {}", check.type,
-                              nomad ? "tcp, http" : "grpc, tcp, http, script"));
+                              nomad ? "tcp, http, script" : "grpc, tcp, http, script"));
   if (needs_port(check) && service.port_label.empty() && check.port_label.empty())
     out.push_back(fmt::format("check requires a port but neither check nor service \"{}\" have a port", service.name));
   if (check.type == "http" && check.path.empty()) out.emplace_back("http type must have http path");

@@ -33,6 +33,7 @@ void add_attributes(model::Node& node, const Config& config) {
   set("unique.advertise.address", config.http_address);
   set("nomad.advertise.address", config.http_address);  // the attribute's name before Nomad 1.10
   set(model::handover_attribute, "true");
+  set("nomad.script_checks", "true");
   set("plugins.secrets.nomad.version", "1.0.0");
   set("plugins.secrets.vault.version", "1.0.0");
   if (config.service_discovery) node.attributes["nomad.service_discovery"] = "true";

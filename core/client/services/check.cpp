@@ -70,6 +70,16 @@ world::CallHttp http_question(const model::ServiceCheck& check, const std::strin
   return out;
 }
 
+world::RunProgram script_program(const model::ServiceCheck& check, const model::Allocation& alloc, const Check& made) {
+  world::RunProgram out;
+  out.inside = world::TaskKey{alloc.id, check.task_name.empty() ? made.stub.task : check.task_name};
+  out.argv = check.args;
+  out.argv.insert(out.argv.begin(), check.command);
+  out.timeout = made.timeout;
+  out.output_limit = kept_output;
+  return out;
+}
+
 // Capitalizes the method as in Go's errors: "Get".
 std::string verb_of(std::string method) {
   for (std::size_t i = 1; i < method.size(); ++i)
@@ -110,7 +120,7 @@ void add_checks(const TaskPlace& place, const std::vector<model::Service>& servi
                          .service = service.name,
                          .check = check.name},
                 .question = world::ConnectTcp{.address = address},
-                .no_address = reached ? "" : reached.error(),
+                .no_address = reached || check.type == "script" ? "" : reached.error(),
                 .interval = std::max(check.interval, min_time),
                 .timeout = std::max(check.timeout, min_time),
                 .watched = {},
@@ -126,6 +136,7 @@ void add_checks(const TaskPlace& place, const std::vector<model::Service>& servi
       if (namesakes > 1)
         one.watched.service_id = instance_id(place.alloc, task.empty() ? "group-" + place.group.name : task, service);
       if (check.type == "http") one.question = http_question(check, address, agent_version);
+      if (check.type == "script") one.script = script_program(check, place.alloc, one);
       out.push_back(std::move(one));
     }
   }
@@ -148,6 +159,13 @@ Finding judge(const world::CallHttp& question, const world::HttpAnswered& answer
 Finding judge(const world::ConnectTcp& /*question*/, const world::TcpConnected& answer) {
   if (!answer.error.empty()) return {.output = answer.error};
   return {.success = true, .output = "nomad: tcp ok"};
+}
+
+Finding judge_script(const world::ProgramRan& ran) {
+  if (!ran.error.empty()) return {.output = "nomad: " + ran.error};
+  std::string output = (ran.output + ran.errors).substr(0, kept_output);
+  if (output.empty()) output = fmt::format("nomad: script exited with code {}", ran.exit_code);
+  return {.success = ran.exit_code == 0, .output = std::move(output)};
 }
 
 std::optional<world::CallHttp> redirected(const world::CallHttp& question, const world::HttpAnswered& answer) {

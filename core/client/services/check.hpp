@@ -16,6 +16,7 @@
 #include "core/describe/type.hpp"
 #include "core/model/service.hpp"
 #include "core/world/calls.hpp"
+#include "core/world/work.hpp"
 
 namespace core::client {
 
@@ -45,6 +46,7 @@ struct Check {
   WatchedCheck watched;  // `watched.id` is not set here; the check's ID is `stub.id`
   std::int32_t success_before_passing = 0;
   std::int32_t failures_before_critical = 0;
+  std::optional<world::RunProgram> script{};  // runs instead of `question`; it is interpolated on each run
 };
 
 /// Appends the checks of all `services` with provider "nomad" to `out`. `task` is empty for group services.
@@ -62,6 +64,7 @@ struct Finding {
 };
 Finding judge(const world::CallHttp& question, const world::HttpAnswered& answer);
 Finding judge(const world::ConnectTcp& question, const world::TcpConnected& answer);
+Finding judge_script(const world::ProgramRan& ran);
 /// Returns the request that follows a redirect, by the rules of Go's HTTP client, or nullopt if the response is final.
 std::optional<world::CallHttp> redirected(const world::CallHttp& question, const world::HttpAnswered& answer);
 

@@ -18,6 +18,8 @@ Instant next_tick(Instant when) {
 }
 
 bool asks_the_same(const Check& one, const Check& other) {
+  if (one.script && other.script)
+    return one.script->argv == other.script->argv && one.script->inside == other.script->inside;
   if (one.no_address != other.no_address || one.question.index() != other.question.index()) return false;
   if (const auto* const tcp = base::get_if<world::ConnectTcp>(&one.question))
     return tcp->address == base::get<world::ConnectTcp>(other.question).address;
@@ -120,6 +122,12 @@ void Checks::ask(Turn& turn, Number number) {
 }
 
 void Checks::send(Turn& turn, Number number, One& one) {
+  if (one.check.script) {
+    const ScriptRan then = [this, number](Turn& next, const world::ProgramRan& ran) { answered(next, number, ran); };
+    if (run_script_) one.asked = run_script_(turn, calls_, *one.check.script, then);
+    if (!one.asked) then(turn, {.error = "task \"" + one.check.script->inside->task + "\" is not running"});
+    return;
+  }
   base::visit(
       [&]<class Question>(Question question) {
         using Answer =
@@ -149,6 +157,8 @@ void Checks::answered(Turn& turn, Number number, const Answer& answer) {
     if (next)
       finding = judge(question, {.error = "stopped after 10 redirects",
                                  .code = late ? world::ErrorCode::timed_out : world::ErrorCode::unspecified});
+  } else if constexpr (std::same_as<Answer, world::ProgramRan>) {
+    finding = judge_script(answer);
   } else {
     finding = judge(base::get<world::ConnectTcp>(one.question), answer);
   }

@@ -8,6 +8,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -28,6 +29,11 @@ class Checks {
   static constexpr std::size_t max_silent_under_way = 256;  // concurrency limit for checks that timed out last time
 
   explicit Checks(Calls& calls) : calls_(calls) {}
+
+  using ScriptRan = std::function<void(Turn&, const world::ProgramRan&)>;
+  /// Starts a script in its task, as a call of the owner. Returns nullopt if the task cannot run one.
+  using RunScript = std::function<std::optional<parts::Ticket>(Turn&, Calls::Owner&, world::RunProgram, ScriptRan)>;
+  Checks(Calls& calls, RunScript run_script) : calls_(calls), run_script_(std::move(run_script)) {}
 
   struct Outcome {
     std::string alloc_id;
@@ -80,6 +86,7 @@ class Checks {
   void put_due(Instant when, Number number);
 
   Calls::Owner calls_;
+  RunScript run_script_;
   std::map<Number, One> all_;
   std::map<std::string, std::map<std::string, Number>> allocs_;  // by allocation ID and check ID
   std::vector<Outcome> outcomes_;

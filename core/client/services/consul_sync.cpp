@@ -85,24 +85,34 @@ void ConsulSync::add_tokens(ConsulOffer& offered) const {
   for (ScriptChecks::Script& script : offered.scripts) script.secret = secret_of(script.service_id);
 }
 
-void ConsulSync::run_script(Turn& turn, world::RunProgram program) {
+std::optional<parts::Ticket> ConsulSync::run_in_task(Turn& turn, Calls::Owner& owner, world::RunProgram program,
+                                                     Checks::ScriptRan then) {
   const world::TaskKey key = *program.inside;
-  const world::WorkToken run = program.token;
   const std::string driver = allocs_.driver_of(key);
-  if (!drivers_.has(driver))
-    return script_ran(turn, {.token = run, .error = fmt::format("task \"{}\" not found", key.task)});
+  if (!drivers_.has(driver)) return std::nullopt;
   const Task& task = allocs_.find(key.alloc_id)->tasks().all().at(key.task);
   program = interpolated_script(TaskEnv(task.place()), std::move(program));
-  open_call<world::ProgramRan>(turn, calls_, program, "a script check in " + task_label(key),
-                               [this, run, key](Turn& next, world::ProgramRan ran) {
-                                 if (const AllocRunner* const runner = allocs_.find(key.alloc_id))
-                                   for (std::string* const text : {&ran.output, &ran.errors, &ran.error})
-                                     *text = runner->tasks().all().at(key.task).without_secrets(std::move(*text));
-                                 ran.token = run;
-                                 script_ran(next, ran);
-                               });
+  auto ended = [this, key, then = std::move(then)](Turn& next, world::ProgramRan ran) {
+    if (const AllocRunner* const runner = allocs_.find(key.alloc_id))
+      for (std::string* const text : {&ran.output, &ran.errors, &ran.error})
+        *text = runner->tasks().all().at(key.task).without_secrets(std::move(*text));
+    then(next, ran);
+  };
+  const parts::Ticket ticket =
+      open_call<world::ProgramRan>(turn, owner, program, "a script check in " + task_label(key), std::move(ended));
   drivers_.use(turn, driver,
                [&](drivers::Driver& one, drivers::Out& out) { one.run(turn.now, std::move(program), out); });
+  return ticket;
+}
+
+void ConsulSync::run_script(Turn& turn, world::RunProgram program) {
+  const std::string task = program.inside->task;
+  const auto then = [this, run = program.token](Turn& next, world::ProgramRan ran) {
+    ran.token = run;
+    script_ran(next, ran);
+  };
+  if (!run_in_task(turn, calls_, std::move(program), then))
+    then(turn, {.error = fmt::format("task \"{}\" not found", task)});
 }
 
 void ConsulSync::script_ran(Turn& turn, const world::ProgramRan& ran) {

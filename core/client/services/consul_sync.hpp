@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/client/alloc/allocations.hpp"
+#include "core/client/services/checks.hpp"
 #include "core/client/services/consul_link.hpp"
 #include "core/client/services/consul_services.hpp"
 #include "core/client/services/script_checks.hpp"
@@ -33,6 +34,9 @@ class ConsulSync {
   CheckStatus status_of(const std::string& check_id) const;
   /// True if Consul is reachable and may still list a service that the allocation no longer offers.
   bool is_deregistering(const std::string& alloc_id) const;
+  /// Runs the script of a check of either provider; see Checks::RunScript. Secrets are removed from its output.
+  std::optional<parts::Ticket> run_in_task(Turn& turn, Calls::Owner& owner, world::RunProgram program,
+                                           Checks::ScriptRan then);
 
   // For programs of release 0.3.0; defined in simulator/package/released.
   void read_often(Turn& turn, bool often);

@@ -23,7 +23,10 @@ namespace core::client {
 class HealthWatch {
  public:
   HealthWatch(const Config& config, Calls& calls, Allocations& allocs, ConsulSync& consul)
-      : config_(config), allocs_(allocs), consul_(consul), checks_(calls) {}
+      : config_(config),
+        allocs_(allocs),
+        consul_(consul),
+        checks_(calls, std::bind_front(&ConsulSync::run_in_task, &consul)) {}
 
   using Hooks = parts::Hooks<parts::Timer, AllocChanged, AllocRemoved, ConsulChecksRead>;
   void on(Turn&, const AllocChanged& changed) { changed_.insert(changed.alloc_id); }
