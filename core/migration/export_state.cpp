@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/migration/conversion.hpp"
+#include "core/state/gates.hpp"
 #include "core/state/holds.hpp"
 
 namespace core::migration {
@@ -51,7 +52,8 @@ class Export final : public Conversion {
     const auto job = copy_of(record.job);
     const bool was_paused = is_paused_by_export(*job);
     if (was_paused) set_paused(*job, false);
-    const std::string_view why = reason_to_wait(*job, was_paused || state::is_held(running_, *job));
+    const std::string_view why =
+        reason_to_wait(*job, was_paused || state::is_held(running_, *job) || state::is_gated(running_, *job));
     if (!why.empty()) {
       set_paused(*job, true);
       // Nomad's garbage collector measures the age of a stopped job from its submit time.
@@ -59,6 +61,20 @@ class Export final : public Conversion {
     }
     job->status = status_without_allocs(*job, !why.empty());
     add_job(job, why);
+  }
+
+  void take(const state::JobGateRecord& record) {
+    if (record.gate->update != nullptr && record.gate->waits())
+      out_.left_behind.push_back(fmt::format("Update of {}/{}: it still waits for its dependencies",
+                                             record.gate->namespace_, record.gate->job_id));
+  }
+
+  void take(const state::NodePoolRecord& record) {
+    const auto pool = copy_of(record.pool);
+    if (std::exchange(pool->batch_queue_config, std::nullopt))
+      out_.left_behind.push_back(
+          fmt::format("Queue of node pool {}: apply the pool's file again under Nomad 2.1", pool->name));
+    add(state::NodePoolRecord{pool});
   }
 
   void take(const state::DeploymentRecord& record) {

@@ -58,6 +58,7 @@ struct Capture {
   std::optional<std::set<std::pair<std::string, std::string>>> variable_paths;
   bool lacks_check_results = false;
   bool knows_heartbeats = true;
+  std::size_t waiting_jobs = 0;  // their gates are among the settings
 };
 
 /// Reads all namespaces, using only GET requests. Returns an error message on failure.

@@ -123,6 +123,8 @@ std::expected<Plot, std::string> plot_of(Call& call, const Request& request, Job
       job_files.emplace(file, *job);
     }
     if (!fails) capture.notes.assumptions.push_back(fmt::format("The tasks of {} start and pass their checks.", file));
+    if (job_files.at(file)->dependencies)
+      capture.notes.assumptions.push_back(fmt::format("The dependencies of {} are met.", file));
     const JobRef submitted = as_submitted_to_nomad(job_files.at(file), capture);
     return replica.stand_ins.of(std::make_shared<const model::Job>(*submitted), fails);
   };

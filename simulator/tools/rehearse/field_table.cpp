@@ -10,14 +10,12 @@ constexpr FieldRow rows_of_fields[] = {
      .copied = "region namespace_ id parent_id name type priority all_at_once datacenters node_pool constraints "
                "affinities spreads task_groups update periodic parameterized_job dispatched stop status "
                "status_description stable version submit_time create_index modify_index job_modify_index version_tag "
-               "dependencies redeploy_version",
+               "redeploy_version",
      .harmless = "dispatch_idempotency_token payload meta consul_token consul_namespace vault_token vault_namespace "
-                 "nomad_token_id ui"},
+                 "nomad_token_id ui dependencies"},
     {.type = "JobVersionTag", .copied = "name description tagged_time kept"},
     {.type = "PeriodicConfig", .copied = "enabled spec specs spec_type prohibit_overlap time_zone max_concurrent"},
     {.type = "ParameterizedJobConfig", .copied = "payload meta_required meta_optional max_concurrent"},
-    {.type = "JobDependencies", .copied = "timeout jobs"},
-    {.type = "JobDependency", .copied = "name status"},
     {.type = "Constraint", .copied = "l_target r_target operand"},
     {.type = "Affinity", .copied = "l_target r_target operand weight"},
     {.type = "Spread", .copied = "attribute weight spread_target"},

@@ -16,6 +16,7 @@
 #include "simulator/tools/rehearse/machines.hpp"
 #include "simulator/tools/rehearse/outcome.hpp"
 #include "simulator/tools/rehearse/server_settings.hpp"
+#include "simulator/tools/rehearse/waiting_jobs.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -211,6 +212,22 @@ class ApiReader {
     take_server_settings(out_, server);
   }
 
+  // Older servers and HashiCorp's answer that there is no such job.
+  void read_gate(const JobRef& job, const std::string& path) {
+    if (!out_.hashicorp_version.empty() || (job->status == model::JobStatus::running && !job->dependencies)) return;
+    const Json found = get(path + "/gate", {{"namespace", job->namespace_}}, "read-job", If::still_there);
+    if (!cli::has(found, "Stage")) return;
+    boost::json::object known;
+    for (const char* const key : {"Stage", "EvalID", "Since"}) known[key] = cli::at(found, key);
+    auto gate = decoded<model::JobGate>(known, "a waiting job");
+    gate.namespace_ = job->namespace_;
+    gate.job_id = job->id;
+    gate.stage_since = gate.since;
+    gate.create_index = gate.modify_index = job->job_modify_index;
+    if (cli::truth(found, "IsUpdate")) gate.update = job;
+    take_gate(out_, std::move(gate), [&] { return cli::text(found, "Description"); });
+  }
+
   void read_jobs() {
     const Json list = get("/v1/jobs", all_, "list-jobs and read-job");
     for (const Json& stub : cli::items(list)) {
@@ -220,6 +237,7 @@ class ApiReader {
       const Json job = get(path, in, "read-job", If::still_there);
       if (job.is_null()) continue;
       out_.jobs.push_back(job_of(job));
+      read_gate(out_.jobs.back(), path);
       if (cli::truth(cli::at(stub, {"JobSummary", "Held"})))
         out_.held_jobs.emplace(out_.jobs.back()->namespace_, out_.jobs.back()->id);
       if (out_.jobs.back()->version == 0) {

@@ -7,9 +7,12 @@
 
 #include "core/server/archive/archive_files.hpp"
 #include "core/server/consensus/snapshots.hpp"
+#include "core/server/leader/gates/gate_status.hpp"
+#include "core/state/gates.hpp"
 #include "simulator/tools/rehearse/capture.hpp"
 #include "simulator/tools/rehearse/machines.hpp"
 #include "simulator/tools/rehearse/nomad_archive.hpp"
+#include "simulator/tools/rehearse/waiting_jobs.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -30,6 +33,9 @@ void take_record(Capture& out, const core::state::State& state, const core::stat
     out.region = job->job->region;
     if (job->job->status == model::JobStatus::dead) return;
     out.jobs.push_back(job->job);
+    if (const auto gate = gate_of(state, *job->job))
+      take_gate(out, *gate,
+                [&] { return core::server::gate_status(state, *gate, std::max(out.taken, gate->since)).description; });
     state.job_versions(job->job->namespace_, job->job->id, [&](const JobRef& version) {
       out.versions.push_back(version);
       return true;

@@ -217,6 +217,8 @@ std::expected<Request, Refusal> read_request(cli::Call& call, const TryFlags& fl
           fmt::format("group \"{}\" has no main task, so it cannot stay up; remove the lifecycle block of one task",
                       group.name)});
   Substitutes changes = flags.substitute ? remove_plugins(*job, *written) : replace_external_configs(*job, *written);
+  if (job->dependencies && written->as_object().erase("Dependencies") > 0)
+    changes.assumptions.emplace_back("The job's dependencies are met");
   const bool is_changed = !changes.assumptions.empty();
   if (is_changed) job = valid_job(*written, call.api().options());
   if (!job) return invalid_input("the job is invalid with its substitutes: " + job.error());
