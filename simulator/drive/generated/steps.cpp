@@ -12,6 +12,7 @@
 #include "simulator/drive/generated/broken_jobs.hpp"
 #include "simulator/drive/generated/crowding.hpp"
 #include "simulator/drive/generated/devices.hpp"
+#include "simulator/drive/generated/gates.hpp"
 #include "simulator/drive/generated/job_files.hpp"
 #include "simulator/drive/generated/job_text.hpp"
 #include "simulator/drive/generated/moves.hpp"
@@ -399,6 +400,7 @@ Step draw_step(Dice& dice, const Mix& mix, const core::state::State& state, Desk
   if (Drawn step = set_up_storage(scene)) return std::move(*step);
   if (Drawn step = mix.has("broken_jobs") ? break_job(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("crowding") ? crowd(scene) : std::nullopt) return std::move(*step);
+  if (Drawn step = mix.has("gates") ? line_up(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("moves") ? move_cluster(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("corrections") ? correct(scene) : std::nullopt) return std::move(*step);
   const auto is_allowed = [&](const StepKind& kind) {

@@ -168,7 +168,8 @@ class Ending {
                                        eval->id.substr(0, 8), job->id));
         }
         // One that waits for its time has not been forgotten yet.
-        if (eval->status == model::EvalStatus::pending && eval->wait_until <= wall())
+        if (eval->status == model::EvalStatus::pending && eval->wait_until <= wall() &&
+            !promises::waits_at_gate(now, *eval))
           say("EVALEND", fmt::format("evaluation {} of job {} is pending ({})", eval->id.substr(0, 8), job->id,
                                      core::describe::text_of(eval->triggered_by)));
         return true;
@@ -200,8 +201,9 @@ class Ending {
       if (alloc->client_status == model::ClientStatus::running) ++running;
       return true;
     });
-    const std::size_t done = ended_well.size();
-    std::int32_t regular = job.stop ? 0 : group.count.value_or(1);
+    const auto gate = promises::gate_in(now, job);
+    const std::size_t done = gate != nullptr && gate->blocks() ? 0 : ended_well.size();
+    std::int32_t regular = job.stop || (gate != nullptr && gate->blocks()) ? 0 : group.count.value_or(1);
     if (canaries > 0 && old_count > 0) regular = std::min(regular, old_count);  // a higher count awaits the promotion
     if (is_unpromoted(now, job, group.name)) regular = std::max(regular, old_count);  // and so does a lower one
     const std::size_t wanted = static_cast<std::size_t>(regular) + canaries;

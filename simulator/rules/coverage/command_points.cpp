@@ -55,6 +55,22 @@ void CommandPoints::on(const state::UpdateRebalance& command, const state::State
   if (command.status == core::model::RebalanceStatus::halted) coverage_.reached("a rebalance halted");
 }
 
+void CommandPoints::on(const state::ChangeGates& command, const state::State& state) {
+  using core::model::GateStage;
+  for (const state::GateChange& change : command.changes) {
+    const auto job = state.job(change.namespace_, change.job_id);
+    if (job == nullptr || !change.eval) continue;
+    if (change.stage == GateStage::failed) {
+      coverage_.reached("a dependency failed");
+      continue;
+    }
+    if (change.stage == GateStage::placing) coverage_.reached("a queue released a job");
+    if (job->dependencies) coverage_.reached("a dependency was met");
+    if (job->parameterized_job && job->parameterized_job->max_concurrent > 0)
+      coverage_.reached("a dispatch got a slot");
+  }
+}
+
 void CommandPoints::on(const state::HoldJob& command, const state::State&) {
   if (!command.held) coverage_.reached("a held job was released");
 }

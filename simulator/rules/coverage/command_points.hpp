@@ -21,6 +21,7 @@ class CommandPoints {
   void on(const core::state::RegisterJob& command, const core::state::State& state);
   void on(const core::state::DeregisterJob& command, const core::state::State& state);
   void on(const core::state::RestoreSnapshot& command, const core::state::State& state);
+  void on(const core::state::ChangeGates& command, const core::state::State& state);
   void on(const core::state::HoldJob& command, const core::state::State& state);
   void on(const core::state::UpdateDesiredTransition& command, const core::state::State& state);
   void on(const core::state::UpdateRebalance& command, const core::state::State& state);

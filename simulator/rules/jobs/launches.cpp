@@ -44,7 +44,7 @@ class Launches final : public Promise {
       if (group.spec == nullptr || group.spec != &group.job->task_groups.front()) continue;
       const model::Job& job = *group.job;
       if (!job.is_periodic() || job.is_parameterized() || job.stop || !job.periodic->enabled) continue;
-      if (is_on_hold(moment.state, {job.namespace_, job.id})) continue;
+      if (is_on_hold(moment.state, {job.namespace_, job.id}) || waiting_children(moment.state, job) >= 10) continue;
       const auto period = period_of(*job.periodic);
       const auto busy = busy_at_.find({job.namespace_, job.id});
       if (!period || busy == busy_at_.end() || !is_over(moment.now, busy->second, *period)) continue;
@@ -67,6 +67,15 @@ class Launches final : public Promise {
     const std::string& spec = periodic.specs.empty() ? periodic.spec : periodic.specs.front();
     if (!spec.starts_with("*/") || !spec.ends_with(" * * * * * *")) return std::nullopt;
     return std::chrono::seconds(std::strtol(spec.c_str() + 2, nullptr, 10));
+  }
+
+  static int waiting_children(const State& state, const model::Job& parent) {
+    int count = 0;
+    state.rows<core::state::JobGates>(core::state::Jobs::key(parent) + "/", [&](const Ref<model::JobGate>& gate) {
+      count += gate->waits() ? 1 : 0;
+      return true;
+    });
+    return count;
   }
 
   static bool has_open_child(const State& state, const model::Job& parent) {

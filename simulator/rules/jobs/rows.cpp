@@ -12,8 +12,14 @@
 namespace simulator::promises {
 namespace {
 
+bool may_not_start(const State& state, const Ref<model::Job>& job) {
+  const auto gate = job != nullptr ? gate_in(state, *job) : nullptr;
+  return gate != nullptr && gate->blocks();
+}
+
 Group group_named(const State& state, const std::string& namespace_, const std::string& id, const std::string& name) {
   Group out{.job = state.job(namespace_, id), .allocs = {}};
+  out.is_gated = may_not_start(state, out.job);
   if (out.job != nullptr) out.spec = out.job->find_group(name);
   state.allocs_of_job(namespace_, id, [&](const Alloc& alloc) {
     if (alloc->task_group == name) out.allocs.push_back(alloc);
@@ -77,7 +83,17 @@ std::map<std::string, std::string> meta_of(const model::Job& job, const model::T
 }  // namespace
 
 bool Group::is_wanted() const {
-  return job != nullptr && spec != nullptr && !job->stop && !job->is_periodic() && !job->is_parameterized();
+  return job != nullptr && spec != nullptr && !is_gated && !job->stop && !job->is_periodic() &&
+         !job->is_parameterized();
+}
+
+Ref<model::JobGate> gate_in(const State& state, const model::Job& job) {
+  return state.row<core::state::JobGates>(core::state::Jobs::key(job));
+}
+
+bool waits_at_gate(const State& state, const model::Evaluation& eval) {
+  const auto gate = state.row<core::state::JobGates>(core::state::job_key(eval.namespace_, eval.job_id));
+  return gate != nullptr && gate->waits() && gate->eval_id == eval.id;
 }
 
 std::string Group::title() const { return fmt::format("group {} of job {}", spec->name, job->id); }
@@ -114,6 +130,7 @@ Group group_in(const State& state, const model::Job& job, const std::string& nam
 
 Group bare_group_in(const State& state, const model::Allocation& alloc) {
   Group out{.job = state.job(alloc.namespace_, alloc.job_id), .allocs = {}};
+  out.is_gated = may_not_start(state, out.job);
   if (out.job != nullptr) out.spec = out.job->find_group(alloc.task_group);
   return out;
 }
@@ -298,6 +315,7 @@ Update update_between(const model::Job& before, const model::Job& after, std::st
   const model::TaskGroup* const new_group = after.find_group(group);
   if (old_group == nullptr || new_group == nullptr || old_group->tasks.size() != new_group->tasks.size())
     return Update::destructive;
+  if (before.redeploy_version != after.redeploy_version) return Update::destructive;
   for (const model::Task& task : new_group->tasks) {
     const model::Task* const old = old_group->find_task(task.name);
     if (old == nullptr || !runs_the_same(*old, task) ||

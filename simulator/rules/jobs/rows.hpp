@@ -27,9 +27,10 @@ struct Group {
   const model::TaskGroup* spec = nullptr;  // null if the job no longer has this group
   Allocs allocs;
   bool is_blocked = false;  // the job has a blocked evaluation
+  bool is_gated = false;    // the job may not start: it waits, or a dependency has failed
 
-  /// Whether the group should have allocations: the job and the group exist, and the job is not stopped, periodic or
-  /// parameterized.
+  /// Whether the group should have allocations: the job and the group exist, and the job is not stopped, gated,
+  /// periodic or parameterized.
   bool is_wanted() const;
   std::int64_t count() const { return spec->count.value_or(1); }
   /// Returns a label such as "group a of job web".
@@ -43,6 +44,11 @@ Group group_in(const State& state, const model::Job& job, const std::string& nam
 
 /// Like group_in(), but without the allocations, so its cost does not grow with the group.
 Group bare_group_in(const State& state, const model::Allocation& alloc);
+
+/// Returns why the job or its update waits, or null.
+Ref<model::JobGate> gate_in(const State& state, const model::Job& job);
+/// Whether the evaluation is pending because its job waits. ADMITTED judges that wait.
+bool waits_at_gate(const State& state, const model::Evaluation& eval);
 
 /// Whether the job runs one allocation per node (system and sysbatch).
 bool is_per_node(const model::Job& job);

@@ -100,7 +100,8 @@ class Statuses final : public Promise {
   static void owe_status(const State& state, const Group& group, Debts& debts) {
     const model::Job& job = *group.job;
     bool is_live = false;
-    bool may_go_on = group.is_blocked;
+    const auto gate = gate_in(state, job);
+    bool may_go_on = group.is_blocked || (gate != nullptr && gate->waits());
     state.allocs_of_job(job.namespace_, job.id, [&](const Alloc& alloc) {
       const bool may_repeat = alloc->client_status == model::ClientStatus::lost ||
                               (alloc->client_status == model::ClientStatus::failed && !alloc->server_terminal());
@@ -134,7 +135,7 @@ class Statuses final : public Promise {
     int blocked = 0;
     moment.state.evals_of_job(job.namespace_, job.id, [&](const Ref<model::Evaluation>& eval) {
       blocked += eval->status == model::EvalStatus::blocked ? 1 : 0;
-      if (eval->status == model::EvalStatus::pending &&
+      if (eval->status == model::EvalStatus::pending && !waits_at_gate(moment.state, *eval) &&
           (!eval->wait_until.is_set() || is_over(moment.now, eval->wait_until, {})))
         debts.push_back(fmt::format("evaluation {} of job {} is pending", eval->id, job.id));
       return true;

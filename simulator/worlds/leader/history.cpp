@@ -6,6 +6,9 @@ namespace {
 Outcome play_jobs(io_sim::Choices& choices, std::size_t max_steps, Detail detail) {
   generated::Mix mix;
   if (choices.stream("focus", "dense").below(4) == 3) mix.with.emplace_back("dense");
+  // Lines need more steps to form than a default history has.
+  if (max_steps > jobs_world.default_steps && choices.stream("focus", "gates").below(3) == 2)
+    mix.with.emplace_back("gates");
   quick::Played played = quick::play(choices, max_steps, mix, detail);
   Outcome out{.story = std::move(played.story),
               .hash = played.hash,

@@ -117,12 +117,17 @@ class Play final : private promises::Hosts {
     if (choices.stream("shapes").below(4) == 3) mix_.with.emplace_back("shapes");
     mix_.jobs = setup_.jobs;
     draw_plugins(choices.stream("focus", "plugins"), mix_);
-    draw_health(choices.stream("focus", "health"), mix_);
-    draw_focus(choices.stream("focus"), mix_);
+    if (mix_.has("gates")) {
+      mix_.jobs = 4;
+    } else {
+      draw_health(choices.stream("focus", "health"), mix_);
+      draw_focus(choices.stream("focus"), mix_);
+    }
     for (std::size_t i = 0; i < setup_.nodes; ++i) {
       core::model::Node node = plain_node(i);
       if (setup_.nodes_differ) tell(fmt::format("{}: {}", node.name, vary(node, rng_)));
       if (mix_.has("devices")) tell(fmt::format("{}: {}", node.name, add_plugins(node, rng_)));
+      if (mix_.has("gates") && i == 1) node.node_pool = "other";
       clients_.emplace_back(agenda_, leader_, std::move(node), rng_.fork());
     }
   }

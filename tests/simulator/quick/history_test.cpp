@@ -50,6 +50,13 @@ TEST(Histories, KeepEveryPromiseOnCrowdedNodesAndWithStickyVolumes) {
   }
 }
 
+TEST(Histories, KeepEveryPromiseWithDependenciesLimitsAndQueues) {
+  generated::Mix mix;
+  mix.with = {"gates"};
+  for (std::uint64_t seed = 1; seed <= 300; ++seed)
+    ASSERT_EQ(failure_of(draw_history(seed, 2 * max_steps), mix), "") << "seed " << seed;
+}
+
 TEST(Histories, BatchWorkStaysDrainedIfTheDrainIsCancelledDuringItsPlan) {
   EXPECT_EQ(failure_of(draw_history(91000192, max_steps)), "");
 }
