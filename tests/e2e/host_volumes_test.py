@@ -109,7 +109,10 @@ class HostVolumesTest(volumes.TestCase):
         agent = self.dev_agent()
         for name, flags in [("a.hcl", []), ("a.json", ["-json"])]:
             self.ok(agent, "volume", "init", "-type", "host", *flags, f"{self.folder}/{name}")
-            self.assertIn('Volume "data" ready', self.ok(agent, "volume", "create", f"{self.folder}/{name}"))
+            output = self.ok(agent, "volume", "create", f"{self.folder}/{name}")
+            self.assertIn('Volume "data" ready', output)
+            node = agent.read("/v1/node/" + agent.read("/v1/volumes?type=host")[0]["NodeID"])
+            self.assertIn(f'placed on node "{node["ID"][:8]}" ({node["Name"]})', output)
             self.ok(agent, "volume", "delete", "-type", "host", "data")
             self.ok(agent, "volume", "init", *flags, f"{self.folder}/csi-{name}")
             self.refused(agent, "no CSI plugin named: storage", "volume", "create", f"{self.folder}/csi-{name}")

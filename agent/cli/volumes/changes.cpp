@@ -64,6 +64,11 @@ int wait_until_ready(Call& call, Json volume, const Style& style) {
   }
   const std::string outcome = line(fmt::format("Volume {} {}", quoted(text(volume, "Name")), text(volume, "State")));
   if (text(volume, "State") != "ready") return call.fail(outcome);
+  // The token may lack the right to read nodes.
+  const std::string node_id = text(volume, "NodeID");
+  const auto node = call.api().get("/v1/node/" + url_escaped(node_id));
+  call.output(line(fmt::format("Volume placed on node {}{}", quoted(style.id(node_id)),
+                               node ? " (" + text(*node, "Name") + ")" : "")));
   call.output(outcome);
   return 0;
 }
