@@ -11,6 +11,7 @@ int job_eval(Call& call);
 int job_history(Call& call);
 int job_init(Call& call);
 int job_inspect(Call& call);
+int job_logs(Call& call);
 int job_hold(Call& call);
 int job_redeploy(Call& call);
 int job_release(Call& call);
@@ -86,6 +87,13 @@ constexpr Command job_commands[] = {
      .help = "Prints a registered job as JSON.",
      .run = job_inspect,
      .aliases = "inspect"},
+    {.name = "job logs",
+     .arguments = "[options] <job>",
+     .synopsis = "Print the logs of all of a job's tasks",
+     .help = "Prints stdout and stderr of all tasks of a job's current allocations. Each line begins with its group,\n"
+             "allocation and task. For a periodic or parameterized job, it prints the logs of the latest run.",
+     .run = job_logs,
+     .examples = "nomad job logs -f -tail shop\nnomad job logs -all -stderr -task server shop"},
     family("job periodic", "Manage periodic jobs"),
     {.name = "job periodic force",
      .arguments = "[options] <job id>",
