@@ -1,11 +1,11 @@
 // Starts the UI: completes any sign-in from the URL's parameters, renders the page for the current path, and keeps the
 // page up to date.
-import { token, TOKEN_KEY } from './lib/api.js';
+import { TOKEN_KEY } from './lib/api.js';
 import { render } from './lib/dom.js';
 import { followChanges } from './lib/live.js';
 import { interceptLinks } from './lib/location.js';
 import { applyPreferences } from './lib/preferences.js';
-import { capabilities, signInFromUrl } from './lib/session.js';
+import { capabilities, isSignedIn, signInFromUrl } from './lib/session.js';
 import { drawNow, forgetAll, forgetPage, onDraw, peek } from './lib/store.js';
 import { signInPage } from './pages/access/sign-in.js';
 import { closeDialog } from './parts/dialog.js';
@@ -17,7 +17,7 @@ import { currentPage } from './routes.js';
 function mustSignIn() {
   if (peek('/v1/agent/ui').error?.status === 403) return true;
   const allowed = capabilities();
-  return allowed && !token() && Object.keys(allowed.Namespaces).length + allowed.Node.length === 0;
+  return allowed && !isSignedIn() && Object.keys(allowed.Namespaces).length + allowed.Node.length === 0;
 }
 
 async function start() {

@@ -1,12 +1,15 @@
 """Tests sign-in, token permissions, variables and administration."""
 
 import json
+import os
+import re
+import subprocess
 import time
 import urllib.parse
 
 import login_test
 import stage
-from support import wait_until
+from support import NOMAD, wait_until
 
 
 class RedirectingProvider(login_test.Provider):
@@ -45,6 +48,24 @@ class SignIn(stage.Case):
         self.assertNotIn("ott", self.ui.path())
         self.ui.load(url)
         self.ui.see("The one-time token was refused")
+
+    def test_the_token_that_the_proxy_of_nomad_ui_adds_is_shown(self):
+        token = self.stage.token_with("proxied", 'namespace "default" { policy = "read" }')
+        proxy = self.enterContext(subprocess.Popen(
+            [NOMAD, "ui", "-proxy", "-show-url"], stdout=subprocess.PIPE, text=True,
+            env=os.environ | self.api.cli_variables() | {"NOMAD_TOKEN": token["SecretID"]}))
+        self.addCleanup(proxy.kill)
+        url = proxy.stdout.readline().split()[-1]
+        self.allowed_origins.append(url.split("/open/")[0])
+        self.ui.load(url)
+        self.ui.click("proxied")
+        self.ui.see("Your token", token["AccessorID"], "stop the proxy")
+        self.assertNotIn("Sign out", self.ui.text())
+        self.ui.go("/clients")
+        self.ui.see("Ask an administrator")
+        self.ui.load("/ui/settings/tokens")
+        self.ui.click("Sign out")
+        self.ui.see("Sign in", where=".topbar")
 
     def oidc_method(self, provider_url):
         return {"Name": "people", "Type": "OIDC", "TokenLocality": "local", "MaxTokenTTL": "10m", "Config": {
@@ -134,6 +155,18 @@ class Administration(stage.Case):
     def create(self, noun, name):
         self.ui.click(f"Create a {noun}")
         self.ui.fill("Name", name)
+
+    def test_the_example_policy_is_valid_with_all_its_rules(self):
+        self.ui.go("/administration/policies")
+        self.create("policy", "example")
+        example = self.ui.until("user.editor('Rules')?.getValue()", "there is an example")
+        self.ui.fill("Rules", re.sub(r"(?m)^( *)# (?![A-Z])", r"\1", example))
+        self.ui.click("Save")
+        self.addCleanup(self.api.request, "DELETE", "/v1/acl/policy/example")
+        self.ui.see("example", where="tbody")
+        rules = self.api.read("/v1/acl/policy/example")["RulesJSON"]
+        self.assertIn("submit-job", rules["Namespaces"][0]["Capabilities"])
+        self.assertTrue(rules["Namespaces"][0]["Variables"] and rules["HostVolumes"])
 
     def test_a_policy_a_role_and_a_token_are_created_used_and_deleted(self):
         self.ui.go("/administration/policies")

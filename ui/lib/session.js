@@ -1,6 +1,6 @@
 // The signed-in user and their permissions. The servers enforce permissions; pages use them only to hide forbidden
 // actions.
-import { put, request, storeToken } from './api.js';
+import { put, request, storeToken, token } from './api.js';
 import { navigate, pagePath, query, url, urlWith } from './location.js';
 import { forgetAll, need, peek } from './store.js';
 
@@ -15,6 +15,19 @@ export const signInFailure = { message: '' };
 export function settings() {
   return peek('/v1/agent/ui').data ?? (peek('/v1/agent/ui').error &&
     peek('/v1/agent/ui', { anonymous: true }, { secret: '' }).data);
+}
+
+/**
+ * The token that requests carry. It need not be the browser's, because a proxy such as `nomad ui` may add one.
+ * @returns {Token | undefined}
+ */
+export function ownToken() {
+  const own = settings()?.ACLEnabled ? peek('/v1/acl/token/self').data : undefined;
+  return own?.AccessorID === 'anonymous' ? undefined : own;
+}
+
+export function isSignedIn() {
+  return Boolean(token() || ownToken());
 }
 
 /**

@@ -1,9 +1,9 @@
 // The layout around every page: navigation, top bar and connection status.
-import { connection, token } from '../lib/api.js';
+import { connection } from '../lib/api.js';
 import { contains, h, valueOf } from '../lib/dom.js';
 import { assetUrl, navigate, pagePath, query, url } from '../lib/location.js';
 import { showsExactTimes, toggleExactTimes, toggleTheme } from '../lib/preferences.js';
-import { capabilities, settings } from '../lib/session.js';
+import { capabilities, isSignedIn, ownToken, settings } from '../lib/session.js';
 import { peek, redraw } from '../lib/store.js';
 import { externalLink, notice } from './basics.js';
 import { overlays } from './dialog.js';
@@ -53,7 +53,7 @@ function regionSwitch() {
 
 function topBar() {
   const { Label, ACLEnabled } = settings() ?? {};
-  const name = ACLEnabled && (token() ? peek('/v1/acl/token/self').data?.Name || 'Account' : 'Sign in');
+  const name = ACLEnabled && (isSignedIn() ? ownToken()?.Name || 'Account' : 'Sign in');
   const toggleMenu = () => {
     isMenuOpen = !isMenuOpen;
     redraw();

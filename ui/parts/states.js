@@ -1,7 +1,8 @@
 // Placeholders for content that is loading, empty, forbidden or unreachable.
-import { ApiError, token } from '../lib/api.js';
+import { ApiError } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { url } from '../lib/location.js';
+import { isSignedIn } from '../lib/session.js';
 import { PENDING, refresh, remember } from '../lib/store.js';
 import { button, linkButton } from './basics.js';
 import { icon } from './icons.js';
@@ -17,7 +18,7 @@ export function loading() {
 
 /** @param {string} [needed] the capability that is missing */
 export function forbidden(needed) {
-  const advice = token()
+  const advice = isSignedIn()
     ? `Ask an administrator for a policy${needed ? ` with "${needed}"` : ' that allows it'}, or sign in with another token.`
     : 'Sign in with a token that allows it.';
   return emptyState('You are not allowed to see this', advice, linkButton('Sign in', url('/settings/tokens')), 'lock');

@@ -12,7 +12,34 @@ import { emptyState, forbidden } from '../../parts/states.js';
 
 /** @typedef {import('../../parts/drafts.js').Draft} Draft */
 
-const EXAMPLE_RULES = 'namespace "default" {\n  policy = "read"\n}\n\nnode {\n  policy = "read"\n}\n';
+const EXAMPLE_RULES = `# A policy is "read", "write" or "deny". Names and paths may contain "*".
+# Remove the "#" before the rules that you need.
+
+namespace "default" {
+  policy = "read"
+
+  # Capabilities add to the policy.
+  # capabilities = ["read-logs", "submit-job", "dispatch-job", "alloc-lifecycle", "alloc-exec"]
+
+  # variables {
+  #   path "shop/*" {
+  #     capabilities = ["list", "read", "write", "destroy"]
+  #   }
+  # }
+}
+
+node {
+  policy = "read"
+}
+
+# Submitting a job that mounts a host volume needs a rule for that volume.
+# host_volume "shop-*" { policy = "write" }
+
+# node_pool "*" { policy = "read" }
+# agent { policy = "read" }
+# operator { policy = "read" }
+# plugin { policy = "read" }
+`;
 
 /** @param {{Name: string}[] | null | undefined} records */
 function names(records) {

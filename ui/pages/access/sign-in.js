@@ -3,7 +3,7 @@ import { request, token } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { counted } from '../../lib/format.js';
 import { navigate, pagePath, url } from '../../lib/location.js';
-import { beginOidc, signIn, signInFailure, signOut } from '../../lib/session.js';
+import { beginOidc, ownToken, signIn, signInFailure, signOut } from '../../lib/session.js';
 import { need, peek } from '../../lib/store.js';
 import { ago, button, card, facts, notice, pageHeader, tags } from '../../parts/basics.js';
 import { act, ask } from '../../parts/dialog.js';
@@ -71,11 +71,13 @@ export function signInPage() {
   const isRefused = peek('/v1/agent/ui').error?.status === 403;
   if (!isRefused && !need('/v1/agent/ui').ACLEnabled)
     return [pageHeader({ title: 'Sign in' }), emptyState('ACLs are off', 'This cluster needs no token.', false, 'lock')];
-  const own = token() && !isRefused ? peek('/v1/acl/token/self').data : undefined;
+  const own = isRefused ? undefined : ownToken();
   return h('div.stack.narrow',
     pageHeader({ title: own ? 'Your token' : 'Sign in', actions: token() && button('Sign out', askSignOut) }),
     signInFailure.message && notice('bad', signInFailure.message),
     isRefused && notice('warn', 'Your token has expired or was deleted. Sign in again.'),
+    own && !token() && h('p.muted', 'A proxy such as ', h('code', 'nomad ui'),
+      ' adds this token to your requests. To sign out, stop the proxy.'),
     own && account(own),
     signInForm(own ? 'Use another token' : ''));
 }
