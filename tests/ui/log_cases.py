@@ -54,6 +54,15 @@ class LogCase(stage.Case):
 
 
 class Logs(LogCase):
+    def test_access_logs_are_merged_by_time(self):
+        lines = ["10.0.0.1 - - [31/Jan/2026:23:59:58 +0000] GET /a", "10.0.0.2 - - [01/Feb/2026:00:59:59 +0100] GET /b",
+                 "1:M 01 Feb 2026 00:00:00.250 * Ready", "2026/02/01 00:00:01 [error] no upstream"]
+        alloc = self.start("access", "; ".join(f"echo '{lines[at]}' >&{1 + at % 2}" for at in (1, 3, 0, 2)))
+        self.written(alloc, "Ready")
+        self.ui.go("/jobs/access@default/logs")
+        self.sees_line("no upstream")
+        self.assertEqual(self.lines(), lines)
+
     def test_the_window_agrees_with_logs_that_grow_and_rotate(self):
         """NOMAD_UI_LOG_SEEDS sets the number of generated runs."""
         script = subprocess.run(["esbuild", os.path.join(os.path.dirname(__file__), "log_model.js"), "--bundle",

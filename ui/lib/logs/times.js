@@ -5,7 +5,10 @@
 
 /** @typedef {import('./reader.js').Line} Line */
 
-const TIME = /(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d+))?(Z|[+-]\d\d:?\d\d)?/;
+const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
+/** The date of an access log ("31/Jan/2026:") or of Redis ("31 Jan 2026 "). */
+const NAMED_DATE = new RegExp(`(\\d\\d)[/ -](${MONTHS.join('|')})[/ -](\\d{4})[: ]`);
+const TIME = /(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d+))?(Z|[+-]\d\d:?\d\d| [+-][01]\d[034][05]\b)?/;
 const ZONE_STEP_MS = 15 * 60000;
 const MAX_ZONE_MS = 14 * 3600000;
 /** How long after its time a line may reach its file. */
@@ -15,8 +18,10 @@ const STDOUT_LEAD_MS = 1000;
 
 /** @param {Line} line @returns {number} NaN if the line has no time. A time without a zone is read as UTC. */
 function timeOf(line) {
-  const [, year, month, day, clock, fraction = '0', zone = 'Z'] = TIME.exec(line.text.slice(0, 120)) ?? [];
-  return year ? Date.parse(`${year}-${month}-${day}T${clock}${zone}`) + 1000 * Number(`0.${fraction}`) : NaN;
+  const start = line.text.slice(0, 120).replace(NAMED_DATE,
+    (_, day, name, year) => `${year}-${String(MONTHS.indexOf(name) + 1).padStart(2, '0')}-${day} `);
+  const [, year, month, day, clock, fraction = '0', zone = 'Z'] = TIME.exec(start) ?? [];
+  return year ? Date.parse(`${year}-${month}-${day}T${clock}${zone.trim()}`) + 1000 * Number(`0.${fraction}`) : NaN;
 }
 
 /**
