@@ -76,10 +76,24 @@ class Cluster(stage.Case):
         self.ui.see("server-w.west")
         self.assertEqual(self.ui.path(), "/ui/servers?region=west")
 
+    def test_default_metadata_is_not_offered_as_a_grouping(self):
+        self.assertIn("connect.log_level", self.api.read(f"/v1/node/{self.stage.nodes['worker-1']}")["Meta"])
+        self.ui.go("/topology")
+        self.ui.see("By datacenter", "worker-1")
+        self.assertNotIn("meta.connect", self.ui.text())
+
     def test_host_volumes(self):
         self.stage.put("/v1/volume/host/create", {"Volume": {"Name": "uploads", "PluginID": "mkdir", "RequestedCapabilities": [
             {"AttachmentMode": "file-system", "AccessMode": "single-node-writer"}]}})
+        volume = next(one for one in self.api.read("/v1/volumes?type=host") if one["Name"] == "uploads")
+        node = f"/v1/node/{volume['NodeID']}"
+        wait_until(lambda: "uploads" in (self.api.read(node)["HostVolumes"] or {}), "the client reports the volume")
+        name = self.api.read(node)["Name"]
+        self.ui.go("/clients")
+        self.ui.choose("Host volume", "uploads")
+        self.ui.until(f"user.text('tbody a') === '{name}'", "only its client is listed")
         self.ui.go("/storage")
+        self.ui.see("uploads", name, where="tbody")
         self.ui.click("uploads")
         self.ui.see("mkdir", "ready", "Path")
         self.ui.confirm("Delete", "Delete volume")

@@ -80,11 +80,13 @@ struct TopologyFields {
   explicit TopologyFields(const Query& query)
       : with_jobs(query.flag("jobs")),
         with_meta(query.flag("meta") || query.get("filter").contains("Meta") || query.get("sort").contains("Meta")),
+        with_volumes(query.get("filter").contains("HostVolumes")),
         first(query.get("first")),
         highlight(query.get("highlight")) {}
 
   bool with_jobs;
   bool with_meta;
+  bool with_volumes;
   std::string first;
   std::string highlight;
 };
@@ -107,6 +109,10 @@ boost::json::object node_identity_json(const model::Node& node, const TopologyFi
   if (fields.with_meta) {
     boost::json::object& meta = out["Meta"].emplace_object();
     for (const auto& [key, value] : node.meta) meta[key] = value;
+  }
+  if (fields.with_volumes) {
+    boost::json::array& names = out["HostVolumes"].emplace_array();
+    for (const auto& [name, volume] : node.host_volumes) names.emplace_back(name);
   }
   return out;
 }

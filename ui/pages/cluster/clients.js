@@ -2,6 +2,7 @@
 import { h } from '../../lib/dom.js';
 import { allOf, contains, equals } from '../../lib/format.js';
 import { query } from '../../lib/location.js';
+import { peek } from '../../lib/store.js';
 import { card, nodeLink, pageHeader } from '../../parts/basics.js';
 import { expressionFilter, facetExpression, facetFilters, filters, searchFilter, selectFilter } from '../../parts/filters.js';
 import { emptyState } from '../../parts/states.js';
@@ -33,11 +34,19 @@ const COLUMNS = [
   ['CPU reserved', node => share(node.AllocatedCPU, node.CPU), 'wide', '-CPUShare'],
 ];
 
+function volumeFilter() {
+  /** @type {{HostVolumes: string[]}[]} */
+  const nodes = peek(NODES, { filter: 'HostVolumes is not empty' }, { everyMs: 60000 }).data ?? [];
+  const names = [...new Set(nodes.flatMap(node => node.HostVolumes))].sort();
+  return (query('volume') || names.length > 0) && selectFilter('Host volume', 'volume', [['', 'Any host volume'], ...names]);
+}
+
 export function clientsPage() {
   const status = query('status');
   const state = status === 'draining' ? 'Drain == true'
     : equals(status === 'ineligible' ? 'SchedulingEligibility' : 'Status', status);
-  const filter = allOf(contains('Name', query('search')), facetExpression(FACETS), state);
+  const filter = allOf(contains('Name', query('search')), facetExpression(FACETS), state,
+    query('volume') && `${JSON.stringify(query('volume'))} in HostVolumes`);
   const empty = emptyState('No clients', filter ? 'No client matches the filters.'
     : 'Start an agent with a "client" block that names these servers.');
   return [
@@ -45,7 +54,7 @@ export function clientsPage() {
     filters(searchFilter('Filter by name'),
       selectFilter('Status', 'status',
         [['', 'Any status'], 'ready', 'draining', 'ineligible', 'initializing', 'down', 'disconnected']),
-      facetFilters(FACETS, NODES),
+      facetFilters(FACETS, NODES), volumeFilter(),
       expressionFilter('Meta.rack == "r1"', 'Address contains "10.0."', 'Allocations == 0')),
     card('', list(NODES, { filter }, COLUMNS,
       { empty, sort: 'Name', first: ['Status != "ready"', 'Drain == true'], actions: nodeActions() })),

@@ -19,12 +19,15 @@ function metaDimension(key) {
 /** @param {NodeUsage[]} nodes @returns {Dimension[]} */
 export function dimensionsOf(nodes) {
   const keys = new Set(nodes.flatMap(node => Object.keys(node.Meta ?? {})));
+  // Every client sets the "connect." keys by itself, so they are only offered where they differ.
+  const isOffered = (/** @type {string} */ key) =>
+    !key.startsWith('connect.') || new Set(nodes.flatMap(node => node.Meta?.[key] ?? [])).size > 1;
   return [
     { key: '', label: 'Datacenter', valueOf: node => node.Datacenter },
     { key: 'pool', label: 'Node pool', valueOf: node => node.NodePool },
     { key: 'class', label: 'Class', valueOf: node => node.NodeClass },
     { key: 'version', label: 'Version', valueOf: node => node.Version },
-    ...[...keys].sort(naturalOrder).map(metaDimension),
+    ...[...keys].filter(isOffered).sort(naturalOrder).map(metaDimension),
   ];
 }
 

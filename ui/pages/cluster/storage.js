@@ -4,7 +4,7 @@ import { h } from '../../lib/dom.js';
 import { bytes, contains } from '../../lib/format.js';
 import { navigate, query, splitName, url } from '../../lib/location.js';
 import { can, canOn } from '../../lib/session.js';
-import { need } from '../../lib/store.js';
+import { need, peek } from '../../lib/store.js';
 import { badge, button, card, facts, link, nodeLink, pageHeader, tabs } from '../../parts/basics.js';
 import { ask } from '../../parts/dialog.js';
 import { expressionFilter, filters, listedNamespace, namespaceFilter, searchFilter } from '../../parts/filters.js';
@@ -23,6 +23,12 @@ function capacity(volume) {
   return size ? bytes(size) : '';
 }
 
+/** @param {Volume} volume */
+function clientOf({ NodeID: id }) {
+  if (!id) return '';
+  return nodeLink(id, canOn('Node', 'read') ? peek('/v1/nodes', { prefix: id }, { once: true }).data?.[0]?.Name : undefined);
+}
+
 /** @param {boolean} isHost */
 function volumeList(isHost) {
   const parameters = { type: isHost ? 'host' : 'csi', namespace: listedNamespace(), filter: contains('Name', query('search')) };
@@ -32,7 +38,7 @@ function volumeList(isHost) {
       url(`/storage/volumes/${isHost ? 'dynamic' : 'csi'}/${encodeURIComponent(one.ID)}@${one.Namespace}`)), 'main', 'Name'],
     ['Status', volumeBadge, '', isHost ? 'State' : 'Schedulable'], ['Namespace', one => one.Namespace, 'roomy', 'Namespace'],
     ['Plugin', one => one.PluginID, 'wide', 'PluginID'],
-    isHost && ['Client', one => nodeLink(one.NodeID ?? ''), 'roomy'], isHost && ['Capacity', capacity, 'wide', '-CapacityBytes'],
+    isHost && ['Client', clientOf, 'roomy'], isHost && ['Capacity', capacity, 'wide', '-CapacityBytes'],
   ];
   return list('/v1/volumes', parameters, columns, {
     empty: emptyState('No volumes',
@@ -94,7 +100,7 @@ export function volumePage(params) {
         button(isHost ? 'Delete' : 'Deregister', () => askRemove(volume, isHost), 'danger'),
     }),
     card('', facts([['Namespace', volume.Namespace], ['Plugin', volume.PluginID],
-      ['Client', volume.NodeID && nodeLink(volume.NodeID)],
+      ['Client', clientOf(volume)],
       ['Capacity', capacity(volume)], ['Path', volume.HostPath], ['External ID', volume.ExternalID],
       ['Access mode', volume.AccessMode]])),
     card('Allocations that use it', allocTable(volume.Allocations ?? [], 'all')),
