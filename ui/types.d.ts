@@ -158,6 +158,7 @@ interface CsiPlugin {
   NodesExpected: number; Allocations?: Alloc[] | null;
 }
 interface Variable { Path: string; Namespace: string; ModifyIndex: number; ModifyTime: number; Items?: Dict<string> }
+interface JobAcl { Namespace: string; JobID: string; Group: string; Task: string }
 interface Token {
   AccessorID: string; SecretID: string; Name: string; Type: string; Global: boolean; Policies: string[] | null;
   Roles: { ID: string; Name: string }[] | null; ExpirationTime?: string | null;
@@ -198,6 +199,10 @@ interface ClientNode { LastDrain: { Status: string; UpdatedAt: string; Meta: Dic
 interface Preferences { Affinities?: unknown[] | null; Spreads?: unknown[] | null }
 interface Job extends Preferences {}
 interface Task extends Preferences {}
-interface Group extends Preferences { Update: { MinHealthyTime: number; HealthyDeadline: number } | null }
+interface Update {
+  MaxParallel: number; Canary: number; AutoPromote: boolean; AutoRevert: boolean; HealthCheck: string; MinHealthyTime: number;
+  HealthyDeadline: number; ProgressDeadline: number;
+}
+interface Group extends Preferences { Update: Update | null }
 interface TaskState { FinishedAt: string | null }
 interface Alloc { JobType?: string; ModifyTime: number; DesiredTransition?: { Migrate?: boolean | null } }

@@ -209,3 +209,19 @@ class Variables(EditCase):
         self.ui.go("/jobs/postgres@default/variables")
         self.ui.see("nomad/jobs/postgres/work", where="tbody")
         self.assertEqual(self.ui.text("tbody a").split(), ["nomad/jobs/postgres", "nomad/jobs/postgres/work"])
+
+    def test_a_variable_names_the_policies_that_allow_reading_it(self):
+        self.put("shared/db", a="b")
+        self.addCleanup(self.api.request, "DELETE", "/v1/var/shared/db")
+        for name, namespace, path, right in (("reads", "default", "shared/*", "read"), ("lists", "default", "shared/*", "list"),
+                                             ("beside", "default", "other/*", "read"), ("abroad", "other", "shared/*", "read")):
+            rules = f'namespace "{namespace}" {{\n variables {{\n path "{path}" {{ capabilities = ["{right}"] }}\n}}\n}}'
+            self.stage.put(f"/v1/acl/policy/db-{name}",
+                           {"Name": f"db-{name}", "Rules": rules, "JobACL": {"Namespace": "default", "JobID": "shop"}})
+            self.addCleanup(self.api.request, "DELETE", f"/v1/acl/policy/db-{name}")
+        self.ui.go("/variables/var/shared/db@default")
+        self.ui.see("The tasks of job shop")
+        self.assertEqual([name for name in self.ui.text("tbody a").split() if name.startswith("db-")], ["db-reads"])
+        self.ui.screenshots("variable-policies")
+        self.ui.use_token(self.stage.put("/v1/acl/token", {"Type": "client", "Policies": ["db-reads"]})["SecretID"])
+        self.ui.see("Policies may let other jobs and tokens read it")

@@ -51,6 +51,17 @@ std::optional<std::set<std::string>> own_policies(const Call& call) {
   return out;
 }
 
+/// With the parameter `variable`, the row also says whether this policy alone allows reading that path.
+boost::json::value listed_policy_json(const Call& call, const model::AclPolicy& policy) {
+  boost::json::value out = policy_json(policy, Shown::in_list);
+  constexpr std::size_t steps_to_parse_a_byte = 100;
+  if (!call.query.has("variable") || !call.budget.spend(steps_to_parse_a_byte * policy.rules.size())) return out;
+  const auto rules = acl::parse(policy.rules);
+  out.get_object()["ReadsVariable"] =
+      rules && acl::Rights::of({&*rules, 1}).on_variable(call.namespace_(), call.query.get("variable")).may("read");
+  return out;
+}
+
 bool holds_role(const Call& call, const std::string& id) {
   if (call.identity.rights->is_management()) return true;
   return call.identity.token != nullptr &&
@@ -85,7 +96,7 @@ Outcome acl_policies_list(Call& call) {
     call.state().rows<state::AclPolicies>(call.query.get("prefix"), [&](const auto& policy) {
       if (!own || own->contains(policy->name))
         page->add(*policy, policy->name, policy->create_index,
-                  [policy] { return policy_json(*policy, Shown::in_list); });
+                  [&call, policy] { return listed_policy_json(call, *policy); });
       return true;
     });
     return page->answer(call);

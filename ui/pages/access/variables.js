@@ -3,7 +3,7 @@ import { ApiError, remove } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { allOf, contains } from '../../lib/format.js';
 import { escapePath, jobUrl, navigate, query, splitName, url, variableUrl } from '../../lib/location.js';
-import { canOnVariable, capabilities } from '../../lib/session.js';
+import { canOnVariable, capabilities, isManager } from '../../lib/session.js';
 import { need, peek, redraw, remember } from '../../lib/store.js';
 import { ago, badge, button, card, link, linkButton, pageHeader } from '../../parts/basics.js';
 import { codeEditor } from '../../parts/code-editor.js';
@@ -51,10 +51,28 @@ export function folderCrumbs(path) {
  * @param {string} path @param {string} namespace @returns {Child}
  */
 export function readers(path, namespace) {
-  if (path === 'nomad/jobs') return `All tasks in namespace ${namespace} can read it.`;
-  const [, job, group, task] = /^nomad\/jobs\/([^/]+)(?:\/([^/]+))?(?:\/([^/]+))?$/.exec(path) ?? [];
-  return job && [task ? `Task ${task}` : 'The tasks', group && ` of group ${group}`, ' of job ',
-    h('a.in-text', { href: jobUrl(job, namespace) }, job), ' can read it.'];
+  const [isOwn, JobID, Group, Task] = /^nomad\/jobs(?:\/([^/]+))?(?:\/([^/]+))?(?:\/([^/]+))?$/.exec(path) ?? [];
+  return isOwn && [workloads({ Namespace: namespace, JobID, Group, Task }), ' can read it.'];
+}
+
+/** @param {JobAcl} scope @returns {Child} */
+function workloads({ Namespace, JobID, Group, Task }) {
+  return !JobID ? `All tasks in namespace ${Namespace}` : [Task ? `Task ${Task}` : 'The tasks', Group && ` of group ${Group}`,
+    ' of job ', h('a.in-text', { href: jobUrl(JobID, Namespace) }, JobID)];
+}
+
+/** @param {string} variable @param {string} namespace */
+function policiesCard(variable, namespace) {
+  if (!capabilities()) return false;
+  if (!isManager()) return h('p.muted', 'Policies may let other jobs and tokens read it. A management token can see which.');
+  /** @type {{Name: string, JobACL: JobAcl | null, ReadsVariable?: boolean}[]} */
+  const all = peek('/v1/acl/policies', { variable, namespace }).data ?? [];
+  const policies = all.filter(one => one.ReadsVariable);
+  return policies.length > 0 && card('Policies that allow reading it', table(policies, [
+    ['Policy', ({ Name }) => link(Name, url(`/administration/policies/${encodeURIComponent(Name)}`))],
+    ['Applies to', ({ Name, JobACL }) => [Name === 'anonymous' && h('div', 'Everyone without a token'),
+      JobACL?.Namespace && h('div', workloads(JobACL)), h('div', 'Tokens with this policy')], 'main'],
+  ]));
 }
 
 /** @param {Query} parameters @param {Child} empty */
@@ -200,5 +218,6 @@ export function variablePage(params) {
       ],
     }),
     itemsCard(variable.Items ?? {}),
+    policiesCard(id, namespace),
   ];
 }
