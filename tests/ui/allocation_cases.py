@@ -12,6 +12,7 @@ class Allocations(stage.Case):
         self.ui.click(alloc["ID"][:8])
         self.ui.see("Task started by client", "ready", "success", "iB of 256 MiB", "Hz of 150 MHz")
         self.ui.until("document.querySelector('.chart .line').getAttribute('d').split('L').length > 2", "the chart grows")
+        self.assertTrue(self.ui.run("document.querySelector('.chart').getBoundingClientRect().bottom < innerHeight"))
 
     def test_signal_restart_and_stop(self):
         self.stage.run(stage.job("cache", "trap 'echo reloaded' HUP; echo up; while :; do sleep 1; done"))

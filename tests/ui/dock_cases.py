@@ -37,6 +37,16 @@ class Dock(LogCase):
             self.ui.call("Input.dispatchKeyEvent", type=kind, key=key, code=code, modifiers=modifiers)
         self.ui.drawn()
 
+    def test_a_job_opens_a_terminal_in_the_chosen_allocation(self):
+        alloc = max(self.api.running("shop", 3), key=lambda one: one["Name"])
+        self.ui.go("/jobs/shop@default")
+        self.ui.click("Terminal")
+        self.ui.choose("Allocation", f"{alloc['Name']} ({alloc['ID'][:8]}) on {alloc['NodeName']}")
+        self.ui.fill("Command", "/bin/sh")
+        self.connect()
+        self.ui.type(*"echo $NOMAD_ALLOC_ID", "Enter")
+        self.ui.see(alloc["ID"], where=SHOWN)
+
     def test_a_terminal_works_through_a_server_and_is_loaded_late(self):
         self.api.running("shop", 3)
         self.ui.load("/ui/exec/shop/work/main")

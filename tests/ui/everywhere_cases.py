@@ -22,7 +22,7 @@ class Everywhere(stage.Case):
         self.stage.put("/v1/var/nomad/jobs/shop", {"Items": {"api_key": "abc", "db_password": "def"}})
         return ["/", "/jobs", "/jobs/run", "/jobs/run/templates", shop, "/jobs/search@default", "/jobs/payments",
                 *(f"{shop}/{tab}" for tab in ("allocations", "logs", "versions", "deployments", "evaluations", "services",
-                                              "scaling", "variables", "definition")),
+                                              "scaling", "variables", "definition", "events", "terminal")),
                 "/allocations", one, f"{one}/logs", f"{one}/fs", f"{one}/exec", "/evaluations",
                 f"/evaluations?currentEval={alloc['EvalID']}", "/topology", "/clients", node, f"{node}/attributes",
                 f"{node}/monitor",

@@ -164,3 +164,17 @@ class Jobs(stage.Case):
         self.ui.choose("Status", "blocked")
         self.ui.see_no("shop")
         self.ui.see("analytics")
+
+    def test_update_settings_and_task_events(self):
+        self.ui.go("/jobs/payments@default")
+        self.ui.see("Update settings", "At a time\n3", "Minimum healthy time\n0.1s", "Automatic revert\nno")
+        self.ui.click("Events")
+        self.ui.see("Task started by client", "Exit Code: 3")
+        self.ui.screenshots("job-events")
+        self.ui.choose("Events", "Failures")
+        self.ui.see_no("Task started by client")
+        self.ui.see("Exit Code: 3")
+        self.ui.choose("Events", "All events")
+        self.ui.fill("Search events", "STARTED BY")
+        self.ui.see_no("Exit Code: 3")
+        self.ui.see("Task started by client")

@@ -1,9 +1,9 @@
-// Live charts of the last two minutes. Agents keep no history, so a chart starts when its page is opened.
+// Live charts of the last ten minutes. Agents keep no history, so a chart starts when its page is opened.
 import { h } from '../lib/dom.js';
 import { remember } from '../lib/store.js';
 
 export const SAMPLE_MS = 2000;
-const WINDOW_MS = 120000;
+const WINDOW_MS = 600000;
 /** A longer time without samples, as in a hidden tab, is drawn as a gap. */
 const LONGEST_GAP_MS = 5 * SAMPLE_MS;
 

@@ -16,7 +16,7 @@ import { filesTab } from './files.js';
 import { allocBadges } from './list.js';
 import { allocLogs } from './logs.js';
 import { chainCard, preemptionCard, volumesCard } from './relations.js';
-import { lifecycleCard, taskCards } from './tasks.js';
+import { lifecycleCard, taskCards, usageCard } from './tasks.js';
 import { terminalTab } from './terminal.js';
 
 /** @param {Alloc} alloc @param {string} task empty for all */
@@ -76,6 +76,7 @@ function summaryTab(alloc) {
         alloc.UnhealthyChecks?.map(check => h('div', `${check.Service}: ${check.Check}`))],
       ['Disk reserved', disk && mebibytes(disk)], ['Ports', ports(alloc)],
     ])),
+    usageCard(alloc),
     preemptionCard(alloc),
     lifecycleCard(alloc),
     checks.length > 0 && card('Checks', table(checks, [

@@ -77,23 +77,42 @@ export function lifecycleCard(alloc) {
 }
 
 /** @param {TaskEvent} event */
-function eventTone({ Type, FailsTask, ExitCode }) {
+export function eventTone({ Type, FailsTask, ExitCode }) {
   if (FailsTask || /fail|unhealthy/i.test(Type) || (Type === 'Terminated' && ExitCode !== 0)) return 'bad';
   return Type === 'Started' ? 'good' : /Restart|Template/.test(Type) ? 'warn' : 'neutral';
 }
 
-/** @param {Alloc} alloc @param {string} name */
-function taskCharts(alloc, name) {
+/**
+ * Charts of the sum of some tasks.
+ * @param {Alloc} alloc @param {string} key @param {string[]} tasks
+ */
+function usageCharts(alloc, key, tasks) {
   const read = peek(path`/v1/client/allocation/${alloc.ID}/stats`, {}, { everyMs: SAMPLE_MS });
   /** @type {AllocStats | undefined} */
   const sample = read.error ? undefined : read.data;
-  const usage = sample?.Tasks?.[name]?.ResourceUsage;
-  const { Cpu, Memory } = alloc.AllocatedResources?.Tasks[name] ?? {};
-  return h('div.charts',
-    chart({ key: name, title: 'CPU', sample, value: usage?.CpuStats.TotalTicks, limit: Cpu?.CpuShares ?? 0, format: megahertz }),
-    chart({ key: name, title: 'Memory', sample, value: usage && memoryInUse(usage), limit: (Memory?.MemoryMB ?? 0) * 2 ** 20,
-      max: (Memory?.MemoryMaxMB ?? 0) * 2 ** 20, format: bytes }),
-    read.error && h('p.muted', `Failed to read resource usage: ${read.error.message}`));
+  const used = tasks.flatMap(name => sample?.Tasks?.[name]?.ResourceUsage ?? []);
+  const reserved = tasks.flatMap(name => alloc.AllocatedResources?.Tasks[name] ?? []);
+  const sum = (/** @type {number[]} */ numbers) => numbers.length > 0 ? numbers.reduce((a, b) => a + b) : undefined;
+  return [
+    chart({ key, title: 'CPU', sample, value: sum(used.map(one => one.CpuStats.TotalTicks)), format: megahertz,
+      limit: sum(reserved.map(one => one.Cpu.CpuShares)) ?? 0 }),
+    chart({ key, title: 'Memory', sample, value: sum(used.map(memoryInUse)), format: bytes,
+      limit: sum(reserved.map(({ Memory }) => Memory.MemoryMB * 2 ** 20)) ?? 0,
+      max: sum(reserved.map(({ Memory }) => Math.max(Memory.MemoryMB, Memory.MemoryMaxMB ?? 0) * 2 ** 20)) }),
+    read.error && h('p.muted', `Failed to read resource usage: ${read.error.message}`),
+  ];
+}
+
+/** @param {Alloc} alloc */
+function runningTasks({ ClientStatus, TaskStates }) {
+  return Object.keys(TaskStates ?? {}).filter(name => ClientStatus === 'running' && TaskStates?.[name].State === 'running');
+}
+
+/** @param {Alloc} alloc */
+export function usageCard(alloc) {
+  const tasks = runningTasks(alloc);
+  return tasks.length > 0 &&
+    card(tasks.length > 1 ? 'Usage of all running tasks' : 'Usage', h('div.charts.columns', usageCharts(alloc, '', tasks)));
 }
 
 /** @param {Alloc} alloc @param {Task} task */
@@ -109,16 +128,18 @@ function definition(alloc, task) {
 
 /** @param {Alloc} alloc @param {(task: string) => Child} buttons those of a running task */
 export function taskCards(alloc, buttons) {
+  const running = runningTasks(alloc);
   return orderedTasks(alloc).map(task => {
     const state = alloc.TaskStates?.[task.Name];
-    const runs = state?.State === 'running' && alloc.ClientStatus === 'running';
+    const runs = running.includes(task.Name);
+    const charts = runs && running.length > 1 && h('div.charts', usageCharts(alloc, task.Name, [task.Name]));
     const events = [...state?.Events ?? []].reverse().map(event =>
       ({ time: event.Time, tone: eventTone(event), title: event.Type, text: roundDurations(event.DisplayMessage) }));
     return h('div.task-card', { key: task.Name }, card(
       [`Task ${task.Name} `, roleOf(task) !== 'main' && tags([roleOf(task)]), task.Leader && tags(['leader']),
         badge(...statusOf(alloc, task)), Boolean(state?.Restarts) && badge(`restarts: ${state?.Restarts}`, 'warn')],
       [definition(alloc, task), taskDevices(alloc, task.Name, runs),
-        h('div.task', { class: runs && 'runs' }, runs && taskCharts(alloc, task.Name), timeline(events))],
+        h('div.task', { class: charts && 'runs' }, charts, timeline(events))],
       runs && buttons(task.Name)));
   });
 }

@@ -1,23 +1,25 @@
 // Renders the header and tabs of the job page. Other modules render the contents of the tabs.
 import { path } from '../../lib/api.js';
-import { allOf, equals } from '../../lib/format.js';
+import { allOf, equals, shortId } from '../../lib/format.js';
 import { allocUrl, jobUrl, navigate, query, splitName, url } from '../../lib/location.js';
 import { can } from '../../lib/session.js';
 import { need, peek } from '../../lib/store.js';
 import { ago, badge, card, pageHeader, tabs, toneOf } from '../../parts/basics.js';
-import { emptyState, guard, loading } from '../../parts/states.js';
+import { emptyState, forbidden, guard, loading } from '../../parts/states.js';
 import { filters, selectFilter } from '../../parts/filters.js';
 import { jobVariables } from '../access/variables.js';
 import { allocExpressionFilter, allocList, statusFilter } from '../allocs/list.js';
 import { jobLogs } from '../allocs/logs.js';
+import { terminalTab } from '../allocs/terminal.js';
 import { dispatchForm, jobButtons } from './commands.js';
 import { deploymentsTab } from './deployments.js';
 import { definitionTab } from './editor.js';
 import { evaluationList } from './evaluations.js';
+import { eventsTab } from './events.js';
 import { typeOf } from './list.js';
 import { scalingTab } from './scaling.js';
 import { servicesTab } from './services.js';
-import { summaryTab } from './summary.js';
+import { jobAllocs, summaryTab } from './summary.js';
 import { versionsTab } from './versions.js';
 
 /** @param {Job} job @param {string} group */
@@ -30,12 +32,31 @@ function allocationsTab(job, group = query('group')) {
   ];
 }
 
+function nothingRuns() {
+  return emptyState('No running allocations', 'A terminal needs a running allocation of this job.');
+}
+
+/** @param {Job} job */
+function jobTerminalTab(job) {
+  if (!can('alloc-exec', job.Namespace)) return forbidden('alloc-exec');
+  const allocs = jobAllocs(job, equals('ClientStatus', 'running'));
+  if (allocs.length === 0) return nothingRuns();
+  const chosen = query('allocation') ? allocs.find(one => one.ID === query('allocation')) : allocs[0];
+  return [
+    filters(selectFilter('Allocation', 'allocation',
+      allocs.map(one => [one.ID, `${one.Name} (${shortId(one.ID)}) on ${one.NodeName}`]))),
+    chosen ? terminalTab(chosen, '') : emptyState('This allocation has stopped', 'Choose another one.'),
+  ];
+}
+
 /** @type {Dict<(job: Job, health: JobHealth) => Child>} */
 const TABS = {
   '': summaryTab,
   allocations: job => allocationsTab(job),
   clients: job => allocationsTab(job),
+  events: eventsTab,
   logs: jobLogs,
+  terminal: jobTerminalTab,
   versions: versionsTab,
   deployments: deploymentsTab,
   evaluations: job => card('', evaluationList({ namespace: job.Namespace, job: job.ID })),
@@ -51,7 +72,8 @@ function jobTabs(job, health, current) {
   const runs = !health.Periodic && !health.Parameterized;
   /** @type {[string, boolean][]} */
   const shown = [
-    ['Overview', true], ['Allocations', runs], ['Logs', runs && can('read-logs', job.Namespace)], ['Versions', true],
+    ['Overview', true], ['Allocations', runs], ['Events', runs], ['Logs', runs && can('read-logs', job.Namespace)],
+    ['Terminal', runs && can('alloc-exec', job.Namespace)], ['Versions', true],
     ['Deployments', ['service', 'system'].includes(job.Type)], ['Evaluations', runs], ['Services', runs],
     ['Scaling', runs && can('read-job-scaling', job.Namespace)], ['Variables', true], ['Definition', true],
   ];
@@ -98,7 +120,7 @@ export function execPage({ job, group, task }) {
   /** @type {Alloc[]} */
   const allocs = need(path`/v1/job/${id}/allocations`, { namespace, filter });
   const alloc = allocs.find(one => one.ID.startsWith(query('allocation')));
-  if (!alloc) return emptyState('No running allocations', 'A terminal needs a running allocation of this job.');
+  if (!alloc) return nothingRuns();
   queueMicrotask(() => navigate(allocUrl(alloc.ID, 'exec', { task }), true));
   return loading();
 }

@@ -1,6 +1,7 @@
 // A job's first tab: the picture of its allocations, its rollout, problems, task groups and runs.
 import { fromBase64, path, saveFile } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
+import { durationText } from '../../lib/duration.js';
 import { bytes, mebibytes, megahertz, toDate } from '../../lib/format.js';
 import { jobUrl, query } from '../../lib/location.js';
 import { need, peek } from '../../lib/store.js';
@@ -16,7 +17,7 @@ import { jobList } from './list.js';
 import { rolloutCard } from './rollout.js';
 import { scaleButton } from './scaling.js';
 
-const MOST_ALLOCS = 200;
+export const MOST_ALLOCS = 200;
 const LISTED_ALLOCS = 8;
 
 /**
@@ -85,6 +86,32 @@ function groups(job) {
   ]));
 }
 
+/** @param {Update} update */
+function updateFacts(update) {
+  if (update.MaxParallel === 0) return facts([['At a time', 'all, without a deployment']]);
+  return facts([
+    ['At a time', update.MaxParallel],
+    ['Canaries', update.Canary ? `${update.Canary}, promoted ${update.AutoPromote ? 'automatically' : 'by hand'}` : 'none'],
+    ['Health check', update.HealthCheck], ['Minimum healthy time', durationText(update.MinHealthyTime) || 'none'],
+    ['Healthy deadline', durationText(update.HealthyDeadline)],
+    ['Progress deadline', durationText(update.ProgressDeadline) || 'none'],
+    ['Automatic revert', update.AutoRevert ? 'yes' : 'no'],
+  ]);
+}
+
+/**
+ * Groups with the same settings share a card.
+ * @param {Job} job
+ */
+function updateSettings({ TaskGroups: all }) {
+  const texts = all.map(group => JSON.stringify(group.Update));
+  return [...new Set(texts)].map(text => {
+    const same = all.filter((_, at) => texts[at] === text);
+    const names = same.length < all.length && ` of ${same.map(group => group.Name).join(', ')}`;
+    return same[0].Update && card(['Update settings', names], updateFacts(same[0].Update));
+  });
+}
+
 /** @param {Job} job @param {JobHealth} health */
 function children(job, health) {
   const advice = !health.Periodic ? 'Start one with "Dispatch".'
@@ -135,6 +162,7 @@ export function summaryTab(job, health) {
       : card('Latest allocations',
         allocList(path`/v1/job/${job.ID}/allocations`, { namespace: job.Namespace }, 'job', LISTED_ALLOCS),
         link('Show all', jobUrl(job.ID, job.Namespace, 'allocations'))),
+    updateSettings(job),
     !job.Dispatched && metadata,
   ];
 }
