@@ -26,7 +26,7 @@ interface RootCause {
 }
 interface Activity {
   Time: number; Level: string; Text: string; JobID?: string; Namespace?: string; NodeID?: string; NodeName?: string;
-  NodeCount?: number;
+  NodeCount?: number; Author?: { Name: string; AccessorID: string } | null;
 }
 interface Overview {
   Jobs: Dict<number>; Allocations: Dict<number>; Nodes: Dict<number> | null;

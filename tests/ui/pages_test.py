@@ -21,6 +21,7 @@ from dock_cases import Dock  # noqa: E402
 from draft_cases import Drafts, Variables  # noqa: E402
 from editor_cases import JobEditor  # noqa: E402
 from everywhere_cases import Everywhere, Serving  # noqa: E402
+from history_cases import History  # noqa: E402
 from job_cases import Jobs  # noqa: E402
 from list_cases import BehindProxy, Lists  # noqa: E402
 from log_cases import Logs  # noqa: E402
@@ -34,7 +35,7 @@ from submit_cases import Submitting  # noqa: E402
 # Each part is a test of its own in ctest. Problems must run before Cluster, whose leader change resets the heartbeat timers.
 PARTS = {
     "views": (Lists, BehindProxy, Logs, Dock, Pictures, LargePictures),
-    "changes": (Plans, Drafts, JobEditor, Submitting, Variables),
+    "changes": (Plans, Drafts, JobEditor, Submitting, Variables, History),
     "pages": (Jobs, Allocations, SignIn, Administration, Problems, Everywhere, Cluster, Devices, Serving, Outages),
 }
 

@@ -5,6 +5,7 @@ import { query, url } from '../lib/location.js';
 import { can, canOn } from '../lib/session.js';
 import { need } from '../lib/store.js';
 import { card, jobLink, link, linkButton, nodeLink, pageHeader, statusBar, timeline, toneOf } from '../parts/basics.js';
+import { byAuthor } from '../parts/history.js';
 import { jobProblemEntry } from '../parts/problems.js';
 import { rootCauseEntry } from '../parts/root-causes.js';
 import { emptyState, guard } from '../parts/states.js';
@@ -82,7 +83,7 @@ function activity(entries) {
     : h('div.scroll', { tabindex: 0 }, timeline(entries.map(entry => ({
       time: entry.Time,
       tone: toneOf(entry.Level),
-      title: subjectOf(entry),
+      title: [subjectOf(entry), byAuthor(entry)],
       text: entry.Text,
     })))));
 }

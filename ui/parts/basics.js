@@ -8,9 +8,9 @@ import { icon } from './icons.js';
 
 /** @type {Dict<string[]>} */
 const TONES = {
-  good: ['healthy', 'running', 'ready', 'successful', 'success', 'alive', 'stable', 'schedulable'],
-  bad: ['failing', 'failed', 'failure', 'down', 'lost', 'unhealthy', 'unavailable', 'expired', 'error'],
-  warn: ['degraded', 'blocked', 'paused', 'draining', 'ineligible', 'disconnected', 'unknown', 'unplaced', 'held'],
+  good: ['healthy', 'running', 'ready', 'successful', 'success', 'alive', 'stable', 'schedulable', 'succeeded'],
+  bad: ['failing', 'failed', 'failure', 'down', 'lost', 'unhealthy', 'unavailable', 'expired', 'error', 'timed-out'],
+  warn: ['degraded', 'blocked', 'paused', 'draining', 'ineligible', 'disconnected', 'unknown', 'unplaced', 'held', 'skipped'],
   busy: ['deploying', 'starting', 'pending', 'initializing', 'canary', 'leader', 'current'],
 };
 

@@ -10,6 +10,7 @@ import { chart, SAMPLE_MS } from '../../parts/chart.js';
 import { deviceCards } from '../../parts/devices.js';
 import { act, toast } from '../../parts/dialog.js';
 import { filters, searchFilter } from '../../parts/filters.js';
+import { historyCard, historyOf } from '../../parts/history.js';
 import { keyValueTable, table } from '../../parts/table.js';
 import { allocList } from '../allocs/list.js';
 import { cancelDrain, setEligibility } from './bulk.js';
@@ -69,6 +70,7 @@ function summaryTab(node) {
         ['Status', ([, driver]) => badge(!driver.Detected ? 'not detected' : driver.Healthy ? 'healthy' : 'unhealthy')],
         ['Detail', ([, driver]) => !driver.Healthy && h('span.muted', driver.HealthDescription), 'main roomy'],
       ]))),
+    historyCard(historyOf({ node: node.ID })),
   ];
 }
 

@@ -15,6 +15,7 @@ import { actionsCard } from './actions.js';
 import { instancesCard, instancesOf } from './instances.js';
 import { jobList } from './list.js';
 import { rolloutCard } from './rollout.js';
+import { runsCard, runsOf } from './runs.js';
 import { scaleButton } from './scaling.js';
 
 export const MOST_ALLOCS = 200;
@@ -118,7 +119,7 @@ function children(job, health) {
     : health.NextLaunch ? 'It starts on its schedule, or with "Launch now".' : 'No launch is scheduled.';
   const wanted = query('health') === 'problems' ? ['failing', 'degraded'] : query('health');
   const empty = query('search') || wanted ? emptyState('No run matches', 'Change the filters.')
-    : emptyState('No runs yet', advice);
+    : emptyState(runsOf(job).Runs?.length ? 'Earlier runs were garbage collected' : 'No runs yet', advice);
   return card(health.Periodic ? 'Launches' : 'Dispatched jobs', [
     h('div.padded', filters(searchFilter('Filter by name'),
       selectFilter('Health', 'health', [['', 'Any result'], ['problems', 'With problems'], ['healthy', 'running'], 'starting',
@@ -154,6 +155,7 @@ export function summaryTab(job, health) {
   return [
     guard('picture', () => picture(job, health)),
     health.Problems.length > 0 && card('', problemList(health.Problems, job.ID)),
+    runsCard(job),
     job.Dispatched && (metadata || job.Payload) && h('div.columns', payloadCard(job), metadata),
     about(job, health),
     groups(job),

@@ -8,6 +8,7 @@ import { ago, badge, button, card, linkButton, tags } from '../../parts/basics.j
 import { ask } from '../../parts/dialog.js';
 import { jobDiff } from '../../parts/diff.js';
 import { field } from '../../parts/forms.js';
+import { byAuthor, historyCard, historyOf } from '../../parts/history.js';
 import { loading } from '../../parts/states.js';
 import { filters, selectFilter } from '../../parts/filters.js';
 import { askRevert } from './changes.js';
@@ -66,6 +67,9 @@ function versionButtons(job, version) {
 export function versionsTab(job) {
   /** @type {{Versions: Job[], Diffs: Diff[] | null}} */
   const { Versions, Diffs } = need(path`/v1/job/${job.ID}/versions`, { namespace: job.Namespace, diffs: true });
+  const history = historyOf({ namespace: job.Namespace, job: job.ID });
+  const authorOf = (/** @type {Job} */ version) =>
+    byAuthor(history.find(entry => entry.Index === version.JobModifyIndex && entry.Author));
   const base = Versions.find(version => String(version.Version) === query('diff_version'));
   /** @param {Job} version @param {number} at */
   const difference = (version, at) => {
@@ -84,6 +88,7 @@ export function versionsTab(job) {
         version.Stop ? badge('stopped') : version.Stable && badge('stable'),
         version.VersionTag && tags([version.VersionTag.Name])],
       [version.VersionTag?.Description && h('p.description', version.VersionTag.Description), difference(version, at)],
-      [h('span.muted', ago(version.SubmitTime)), versionButtons(job, version)]))),
+      [h('span.muted', ago(version.SubmitTime), authorOf(version)), versionButtons(job, version)]))),
+    historyCard(history),
   ];
 }
