@@ -201,7 +201,7 @@ interface Job extends Preferences {}
 interface Task extends Preferences {}
 interface Update {
   MaxParallel: number; Canary: number; AutoPromote: boolean; AutoRevert: boolean; HealthCheck: string; MinHealthyTime: number;
-  HealthyDeadline: number; ProgressDeadline: number;
+  HealthyDeadline: number; ProgressDeadline: number; StartBeforeStop?: boolean;
 }
 interface Group extends Preferences { Update: Update | null }
 interface TaskState { FinishedAt: string | null }

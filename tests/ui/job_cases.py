@@ -178,3 +178,25 @@ class Jobs(stage.Case):
         self.ui.fill("Search events", "STARTED BY")
         self.ui.see_no("Exit Code: 3")
         self.ui.see("Task started by client")
+
+    def test_a_run_shows_its_place_in_line(self):
+        self.stage.run(stage.job("convert", memory=16, kind="batch", more="parameterized { max_concurrent = 1 }"))
+        runs = [self.stage.put("/v1/job/convert/dispatch", {})["DispatchedJobID"] for _ in range(3)]
+        for name in ["convert", *runs]:
+            self.addCleanup(self.api.request, "DELETE", f"/v1/job/{name}?purge=true")
+        self.ui.go(f"/jobs/{runs[2].replace('/', '%2F')}@default")
+        for run, place in zip(runs, ("2 of 2", "1 of 1")):
+            self.ui.see("This job is waiting", f"Place in line\n{place}")
+            self.api.request("DELETE", f"/v1/job/{run}")
+        self.ui.see_no("This job is waiting")
+
+    def test_a_job_shows_the_job_that_it_waits_for(self):
+        self.stage.run(stage.job("schema", memory=16, kind="batch"))
+        self.stage.run(stage.job("orders", memory=16, more='dependency {\n job { name = "schema" }\n}'))
+        for name in ("schema", "orders"):
+            self.addCleanup(self.api.request, "DELETE", f"/v1/job/{name}?purge=true")
+        self.ui.go("/jobs/orders@default")
+        self.ui.see("This job is waiting", "schema", "not met")
+        self.ui.screenshots("waiting")
+        self.api.request("DELETE", "/v1/job/schema")
+        self.ui.see("This job could not start")

@@ -118,6 +118,26 @@ class Plans(stage.Case):
         self.ui.click("Cancel drain")
         self.ui.see("Last drain\ncanceled")
 
+    def test_the_servers_carry_out_a_restart(self):
+        self.deploy("gateway", memory=16, count=4)
+        before = {one["ID"] for one in self.api.running("gateway", 4)}
+        self.ui.go("/jobs/gateway@default")
+        self.ui.click("Restart")
+        self.ui.see("4 allocations replaced, 3 at a time", where="dialog")
+        self.assertNotIn("may be down", self.ui.text("dialog"))
+        self.ui.screenshots("redeploy")
+        self.ui.submit_dialog("Redeploy")
+        self.ui.load("/ui/jobs?search=gateway")
+        self.deployed("gateway")
+        self.assertEqual(self.job("gateway")["Version"], 1)
+        self.assertFalse(before & {one["ID"] for one in self.api.running("gateway", 4)})
+        self.deploy("gateway-idle", memory=16)
+        self.api.request("DELETE", "/v1/job/gateway-idle")
+        self.select("gateway", "gateway-idle")
+        self.ui.click("Restart")
+        self.finish("Redeploy", "1 done, 1 skipped")
+        self.assertEqual(self.job("gateway")["Version"], 2)
+
     def test_a_rolling_restart_survives_navigation_and_stops_at_a_failure(self):
         broken, slow = (os.path.join(self.stage.folder, name) for name in ("broken", "slow"))
         self.deploy("portal", f"[ -e {broken} ] && exit 1; while [ -e {slow} ]; do sleep 0.1; done; {stage.SERVE} sleep 3600",
@@ -126,6 +146,7 @@ class Plans(stage.Case):
         def start():
             self.ui.go("/jobs/portal@default")
             self.ui.click("Restart")
+            self.ui.click("Restart in place instead")
             self.ui.see("3 batches", "at least 2 of 3 go on serving", where="dialog")
             self.ui.screenshots("restart-plan")
             self.ui.submit_dialog("Start restart")
@@ -237,6 +258,8 @@ class Plans(stage.Case):
         self.ui.go("/jobs?search=many-")
         self.select("many-a", "many-b")
         self.ui.click("Restart")
+        self.ui.see('Group "work" may be down', where="dialog")
+        self.ui.click("Restart in place instead")
         self.ui.fill("Allocations at a time", "2")
         self.ui.see('Group "work" is down during the restart', where="dialog")
         self.ui.submit_dialog("Start restart")

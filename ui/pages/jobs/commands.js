@@ -13,14 +13,15 @@ import { needDraft } from '../../parts/drafts.js';
 import { emptyState } from '../../parts/states.js';
 import { rebalanceButton } from '../cluster/rebalance.js';
 import { askPurge, askRunAgain, askStart, askStartAll, askStop, askStopAll, fullName } from './changes.js';
-import { askRestart } from './restart.js';
+import { askRestartJobs, mayRedeploy } from './redeploy.js';
 
 /** @returns {[string, (rows: JobHealth[]) => void, string][]} */
 export function jobActions() {
   /** @type {[string, string, (rows: JobHealth[]) => void, string][]} */
   const all = [
     ['revert-job', 'Start', askStartAll, ''],
-    ['alloc-lifecycle', 'Restart', rows => askRestart(counted(rows.length, 'job'), rows), ''],
+    [can('submit-job') ? 'submit-job' : 'alloc-lifecycle', 'Restart',
+      rows => askRestartJobs(counted(rows.length, 'job'), rows), ''],
     ['deregister-job', 'Stop', askStopAll, 'danger'],
   ];
   return all.filter(([capability]) => can(capability)).map(([, label, run, style]) => [label, run, style]);
@@ -83,7 +84,8 @@ export function jobButtons(job, health) {
     hasFailures && can('evaluate-job', namespace) && button('Retry now', retry),
     edit,
     job.Type === 'service' && hasPreferences(job) && rebalanceButton(job),
-    can('alloc-lifecycle', namespace) && hasRunningAllocs(job, health) && button('Restart', () => askRestart(job.Name, [job])),
+    (mayRedeploy(job) || can('alloc-lifecycle', namespace)) && hasRunningAllocs(job, health) &&
+      button('Restart', () => askRestartJobs(job.Name, [job])),
     can('deregister-job', namespace) && button('Stop', () => askStop(job), 'danger'),
   ];
 }

@@ -17,6 +17,7 @@ import { jobList } from './list.js';
 import { rolloutCard } from './rollout.js';
 import { runsCard, runsOf } from './runs.js';
 import { scaleButton } from './scaling.js';
+import { waitingCard } from './waiting.js';
 
 export const MOST_ALLOCS = 200;
 const LISTED_ALLOCS = 8;
@@ -96,7 +97,7 @@ function updateFacts(update) {
     ['Health check', update.HealthCheck], ['Minimum healthy time', durationText(update.MinHealthyTime) || 'none'],
     ['Healthy deadline', durationText(update.HealthyDeadline)],
     ['Progress deadline', durationText(update.ProgressDeadline) || 'none'],
-    ['Automatic revert', update.AutoRevert ? 'yes' : 'no'],
+    ['Automatic revert', update.AutoRevert ? 'yes' : 'no'], ['Start before stop', update.StartBeforeStop && 'yes'],
   ]);
 }
 
@@ -153,6 +154,7 @@ function picture(job, health) {
 export function summaryTab(job, health) {
   const metadata = job.Meta && card('Metadata', keyValueTable(job.Meta));
   return [
+    waitingCard(job),
     guard('picture', () => picture(job, health)),
     health.Problems.length > 0 && card('', problemList(health.Problems, job.ID)),
     runsCard(job),
