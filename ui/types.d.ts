@@ -17,7 +17,7 @@ interface Problem {
   Kind: string; Title: string; Severity: string; Cause: string; Time?: number; Count?: number; Namespace?: string;
   JobID?: string; Group?: string; Task?: string; AllocID?: string; NodeID?: string; NodeName?: string;
   CauseID?: string; Reason?: string; Advice?: string; Variable?: string; VariableNamespace?: string; NodePool?: string;
-  DeploymentID?: string; AllocIDs?: string[]; Runs?: number; Failures?: number;
+  DeploymentID?: string; AllocIDs?: string[]; Runs?: number; Failures?: number; LogTask?: string;
 }
 interface RootCause {
   ID: string; Kind: string; Title: string; Severity: string; Cause: string; Advice: string; Time: number; Problems: Problem[];

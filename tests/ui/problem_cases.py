@@ -32,12 +32,21 @@ class Problems(stage.Case):
             self.ui.see(*cause, where=".problems")
 
     def test_a_failing_check_names_its_http_status(self):
-        self.stage.run(stage.job("docs", "exec busybox httpd -f -p $NOMAD_PORT_http -h local",
+        self.stage.run(stage.job("docs", "echo no index found; exec busybox httpd -f -p $NOMAD_PORT_http -h local",
                                  group=stage.SERVICE % ("docs", "[]")))
         self.addCleanup(self.api.request, "DELETE", "/v1/job/docs?purge=true")
         self.ui.go("/jobs/docs@default")
-        self.ui.see("fails: HTTP status 404")
+        self.ui.see("fails: HTTP status 404", "no index found")
         self.ui.see("checks pending")
+
+    def test_a_denied_variable_is_not_offered_for_creation(self):
+        self.stage.put("/v1/var/billing/key", {"Items": {"key": "abc"}})
+        self.addCleanup(self.api.request, "DELETE", "/v1/var/billing/key")
+        self.run_for_this_test("invoices", task='template {\n destination = "local/key"\n'
+                                                ' data = "{{ with nomadVar \\"billing/key\\" }}{{ .key }}{{ end }}"\n}')
+        self.ui.go("/jobs/invoices@default")
+        self.ui.see("billing/key", where=".problems")
+        self.assertNotIn("Create the variable", self.ui.text(".problems"))
 
     def test_failed_allocations_are_retried_on_request(self):
         self.stage.run(stage.job("import", "exit 1", kind="batch", group='reschedule {\n delay = "1h"\n}'))

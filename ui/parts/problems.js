@@ -16,7 +16,7 @@ const MOST_ALLOCATIONS = 5;
 
 /** @param {Problem} problem @param {string} type */
 function lastLines(problem, type) {
-  const parameters = { task: problem.Task, type, origin: 'end', offset: LOG_BYTES, plain: true };
+  const parameters = { task: problem.LogTask || problem.Task, type, origin: 'end', offset: LOG_BYTES, plain: true };
   /** @type {string | undefined} */
   const text = peek(path`/v1/client/fs/logs/${problem.AllocID ?? ''}`, parameters, { as: 'text', everyMs: EVIDENCE_MS }).data;
   if (text === undefined) return undefined;
@@ -55,10 +55,14 @@ function lastWords(problem) {
 /** @param {Problem} problem */
 function evidence(problem) {
   if (!problem.AllocID) return undefined;
-  if (['unhealthy', 'check-failing'].includes(problem.Kind))
-    return checksOf(problem.AllocID).filter(check => check.Status === 'failure').map(check =>
-      code(`Check "${check.Check}" of service "${check.Service}" fails: ${checkOutput(check)}`));
-  return hasRun(problem) && problem.Task && can('read-logs', problem.Namespace) && lastWords(problem);
+  const isAboutChecks = ['unhealthy', 'check-failing'].includes(problem.Kind);
+  // After a restart that has helped, the last lines are those of the healthy new process.
+  const quotesLog = isAboutChecks ? problem.LogTask : problem.Kind !== 'restarts' && hasRun(problem) && problem.Task;
+  return [
+    isAboutChecks && checksOf(problem.AllocID).filter(check => check.Status === 'failure').map(check =>
+      code(`Check "${check.Check}" of service "${check.Service}" fails: ${checkOutput(check)}`)),
+    quotesLog && can('read-logs', problem.Namespace) && lastWords(problem),
+  ];
 }
 
 /**
@@ -69,7 +73,7 @@ export function remedies({ Kind, Reason = '', Variable, VariableNamespace, NodeP
   const pool = NodePool === 'all' ? '' : NodePool;
   const nodes = Kind === 'unplaced' && canOn('Node', 'read');
   return [
-    Variable && Kind === 'template-blocked' && capabilities()?.MayWriteVariables !== false &&
+    Variable && Kind === 'template-blocked' && Reason === 'variable' && capabilities()?.MayWriteVariables !== false &&
       link('Create the variable', url('/variables/new', { path: Variable, namespace: VariableNamespace })),
     nodes && ['resources', 'too-large'].includes(Reason) && link('Free capacity', url('/topology', { pool })),
     nodes && ['constraint', 'driver', 'network', 'no-nodes'].includes(Reason) && link('Clients', url('/clients', { pool })),
