@@ -75,7 +75,6 @@ struct RegisterJob {
   CommandAuthor author{};
   std::optional<std::uint64_t> reverts_to{};  // a version, for the history; level 5
   bool skips_dependencies = false;  // they are met, or a running job returns to a version that ran before; level 5
-  bool skips_gate = false;          // for dry runs, which show what follows the wait; level 5
 };
 struct DeregisterJob {
   std::string namespace_;
@@ -317,7 +316,7 @@ BOOST_DESCRIBE_STRUCT(UpdateNodeStatus, (), (node_id, status, event, evals, time
 BOOST_DESCRIBE_STRUCT(UpdateNodeEligibility, (), (node_id, eligibility, event, evals, time, author))
 BOOST_DESCRIBE_STRUCT(RegisterJob, (),
                       (job, enforce_index, eval, time, scaling, source, drop_scaling_events, once_per_token, author,
-                       reverts_to, skips_dependencies, skips_gate))
+                       reverts_to, skips_dependencies))
 BOOST_DESCRIBE_STRUCT(DeregisterJob, (), (namespace_, job_id, purge, eval, time, no_shutdown_delay, author))
 BOOST_DESCRIBE_STRUCT(UpdateEvals, (), (evals, time))
 BOOST_DESCRIBE_STRUCT(JobName, (), (namespace_, job_id))

@@ -55,6 +55,8 @@ nomad_fuzzer(http network/http_fuzz.cpp LIBRARIES io_real_http
 nomad_fuzzer(token network/token_fuzz.cpp LIBRARIES core_crypto Boost::json
   INSTRUMENT core/crypto/rsa_key.cpp core/crypto/seal.cpp core/crypto/signature.cpp core/crypto/token.cpp
   BELOW Boost::json OpenSSL::Crypto)
+nomad_fuzzer(join network/join_fuzz.cpp LIBRARIES core_trust
+  INSTRUMENT core/crypto/*.cpp core/trust/*.cpp BELOW core_describe Boost::json OpenSSL::Crypto)
 nomad_fuzzer(policy network/policy_fuzz.cpp LIBRARIES core_acl
   INSTRUMENT core/acl/policy.cpp core/acl/rights.cpp core/acl/shorthand.cpp
   BELOW core_hcl core_describe)

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "agent/cli/jobs/deployment_format.hpp"
-#include "agent/cli/jobs/live_problems.hpp"
 #include "agent/cli/jobs/gate_monitor.hpp"
+#include "agent/cli/jobs/live_problems.hpp"
 #include "agent/cli/jobs/placement.hpp"
 #include "agent/cli/output/times.hpp"
 

@@ -29,7 +29,7 @@ std::expected<bool, Answer> switch_of(const Call& call, std::string_view name) {
 
 // Registers a stored version as the newest version.
 Outcome register_again(Call& call, const model::Job& current, const model::Job& wanted) {
-  if (!volumes::may_use_volumes(call, wanted)) return permission_denied();
+  if (!volumes::may_use_volumes(call, wanted)) return denied_without(volumes::missing_capability(call, wanted));
   const auto warnings = admit_job(call, wanted);
   if (!warnings) return warnings.error();
   if (auto writing = write_gateway_entries(call, wanted)) return std::move(*writing);
@@ -48,6 +48,7 @@ Outcome register_again(Call& call, const model::Job& current, const model::Job& 
                              call.now.wall,
                              {},
                              source_of(call.state(), wanted, wanted.version)};
+  if (call.state().keeps_history() && wanted.version != current.version) command.reverts_to = wanted.version;
   // A failed migration must not prevent a rollback.
   command.skips_dependencies = command.job.dependencies && !current.runs_to_completion() && !current.stop &&
                                !state::is_gated(call.state(), current);
@@ -165,8 +166,7 @@ Outcome job_revert(Call& call) {
     if (std::cmp_not_equal(*enforced, current->version))
       return failure(500, fmt::format("Current job has version {}; enforcing version {}", current->version, *enforced));
   }
-  return register_again(call, **wanted)) return denied_without(volumes::missing_capability(call, **wanted));
-  const auto warnings = admit_job(callcurrent, **wanted);
+  return register_again(call, *current, **wanted);
 }
 
 Outcome job_redeploy(Call& call) {
@@ -174,15 +174,8 @@ Outcome job_redeploy(Call& call) {
   const auto current = call.state().job(call.namespace_(), call.id);
   if (current == nullptr) return failure(404, "job not found");
   if (current->runs_to_completion()) return failure(400, "only service and system jobs can be redeployed");
-  if (current->stop) return failure(400, fmt::format("job), current
-                             current->job_modify_index, std
-                             std::move(eval), call.now.wall};
-  command.source = source_of
-                             call.now.wall,
-                             {},
-                             source_of \"{}\" is stopped", call.id));
-  if (const auto gate = state::gate_of(call.state(), *current);
-  if (call.state().keeps_history()) command.reverts_to = (*wanted)->version}; gate != nullptr && gate->waits())
+  if (current->stop) return failure(400, fmt::format("job \"{}\" is stopped", call.id));
+  if (const auto gate = state::gate_of(call.state(), *current); gate != nullptr && gate->waits())
     return failure(400, fmt::format("job \"{}\" has a version that waits for its dependencies", call.id));
   model::Job job = *current;
   job.redeploy_version = current->version + 1;

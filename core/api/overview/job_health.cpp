@@ -13,6 +13,8 @@
 #include "core/api/overview/unplaced.hpp"
 #include "core/api/overview/waits.hpp"
 #include "core/scheduler/roster.hpp"
+#include "core/server/leader/gates/gate_status.hpp"
+#include "core/state/gates.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/runs.hpp"
 #include "core/state/shortlists.hpp"
@@ -260,6 +262,7 @@ class Diagnosis {
 bool may_have_failed(const Call& call, const model::Job& job) {
   if (has_time_limit(job)) return true;
   const auto summary = call.state().job_summary(job.namespace_, job.id);
+  if (state::gate_of(call.state(), job) != nullptr) return true;
   return summary != nullptr && std::ranges::any_of(summary->summary, [](const auto& group) {
            return group.second.failed + group.second.lost > 0;
          });
@@ -333,6 +336,19 @@ JobHealth parent_health(const Call& call, const model::Job& parent, ClusterFacts
   return out;
 }
 
+void take_gate(const Call& call, const model::Job& job, const model::JobGate& gate, JobHealth& out) {
+  // The failures of an earlier run say nothing about the one that waits.
+  if (gate.blocks())
+    out = gate.waits() ? JobHealth{.health = "starting", .label = "waiting"}
+                       : JobHealth{.health = "failing", .label = "failed"};
+  if (gate.stage != model::GateStage::failed) return;
+  out.problems.push_back(job_problem(
+      job, "dependency-failed", "Dependency failed",
+      server::gate_status(call.state(), gate, call.now.wall).description + ". Submit the job again to retry.",
+      gate.stage_since.unix_ns));
+  out.problems.back().is_critical = gate.blocks();
+}
+
 }  // namespace
 
 JobHealth job_health(const Call& call, const model::Job& job) {
@@ -343,6 +359,7 @@ JobHealth job_health(const Call& call, const model::Job& job) {
 JobHealth job_health(const Call& call, const model::Job& job, ClusterFacts& cluster) {
   if (job.stop) return {.health = "stopped", .label = "stopped"};
   JobHealth out = has_children(job) ? parent_health(call, job, cluster) : Diagnosis(call, job, cluster).run();
+  if (const auto gate = state::gate_of(call.state(), job)) take_gate(call, job, *gate, out);
   if (!state::is_held(call.state(), job)) return out;
   out.label = out.health = "held";
   out.problems.push_back(job_problem(job, "held", "Job is held",
@@ -359,7 +376,8 @@ bool has_completed_cleanly(const Call& call, const model::Job& job) {
     const model::TaskGroupSummary& count = group.second;
     return (count.queued | count.failed | count.running | count.starting | count.lost | count.unknown) == 0;
   };
-  return summary != nullptr && !summary->held && std::ranges::all_of(summary->summary, is_clean) &&
+  return state::gate_of(call.state(), job) == nullptr && summary != nullptr && !summary->held &&
+         std::ranges::all_of(summary->summary, is_clean) &&
          call.state().latest_deployment(job.namespace_, job.id) == nullptr;
 }
 

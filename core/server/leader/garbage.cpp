@@ -8,6 +8,7 @@
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/reschedule.hpp"
 #include "core/scheduler/sticky_volumes.hpp"
+#include "core/server/leader/gates/dependencies.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/shortlists.hpp"
 
@@ -70,7 +71,7 @@ bool is_remembered_run(const state::State& state, const model::Job& job) {
 class Collector {
  public:
   Collector(const state::State& state, WallTime now, const GarbageConfig& config)
-      : state_(state), now_(now), config_(config) {}
+      : state_(state), now_(now), config_(config), awaited_(awaited_jobs(state)) {}
 
   state::DeleteEvals run() {
     const auto look_at_job = [&](const state::Ref<model::Job>& job) {
@@ -102,6 +103,7 @@ class Collector {
 
  private:
   bool has_room() const { return size_of(out_) < max_garbage_an_entry; }
+  bool is_awaited(const model::Job& job) const { return !awaited_.empty() && awaited_.contains(state::Jobs::key(job)); }
 
   /// Collects a job together with all its dependent objects, or not at all.
   void look_at(const model::Job& job) {
@@ -115,7 +117,7 @@ class Collector {
       all = !version->version_tag;
       return all;
     });
-    if (!all) return;
+    if (!all || is_awaited(job)) return;
     std::vector<std::string> evals, allocs;
     state_.evals_of_job(job.namespace_, job.id, [&](const state::Ref<model::Evaluation>& eval) {
       all = eval->terminal() && eval->modify_time <= until.unix_ns;
@@ -154,6 +156,8 @@ class Collector {
   /// Adds the allocation to the deletion list and returns true if it can be garbage collected.
   bool take(const model::Allocation& alloc, const model::Job* job, WallTime until) {
     if (!is_old(alloc, job, until) || is_needed(state_, alloc, job)) return false;
+    // A run keeps its result when it is stopped afterwards.
+    if (job != nullptr && job->stop && job->runs_to_completion() && is_awaited(*job)) return false;
     out_.alloc_ids.push_back(alloc.id);
     return true;
   }
@@ -211,6 +215,7 @@ class Collector {
   const state::State& state_;
   WallTime now_;
   const GarbageConfig& config_;
+  std::set<std::string> awaited_;
   std::set<std::string> taken_;  // evaluations and allocations collected with their job
   state::DeleteEvals out_;
 };

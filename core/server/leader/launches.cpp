@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/cron/cron.hpp"
+#include "core/server/leader/gates/gate_status.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/shortlists.hpp"
@@ -140,7 +141,8 @@ void Launches::launch(Now now, const JobKey& key, WallTime due, Effects& effects
     plan_next_look(at);
   };
   proposing_.insert(key);
-  leader_.propose(now, launch_of(*job, due, !overlaps, now, leader_.rng()), {.then = then}, effects);
+  const bool is_skipped = overlaps || has_full_line(leader_.state(), *job);
+  leader_.propose(now, launch_of(*job, due, !is_skipped, now, leader_.rng()), {.then = then}, effects);
 }
 
 bool Launches::runs_still(const model::Job& job) const {

@@ -100,6 +100,15 @@ class Garbage final : public Promise {
     const auto is_old = [&](std::int64_t time) { return is_late(moment.now, WallTime{time}, terms_.job_threshold); };
     bool is_all_old = is_old(job.submit_time);
     if (!is_all_old) return false;
+    const auto depends_on_it = [&](const Ref<model::Job>& other) {
+      return other != nullptr && other->namespace_ == job.namespace_ && other->dependencies &&
+             std::ranges::count(other->dependencies->jobs, job.id, &model::JobDependency::name) > 0;
+    };
+    for (const Group& group : moment.groups) {
+      if (group.job == nullptr || group.job->status == model::JobStatus::dead) continue;
+      const auto gate = gate_in(moment.state, *group.job);
+      if (depends_on_it(group.job) || (gate != nullptr && gate->waits() && depends_on_it(gate->update))) return false;
+    }
     moment.state.job_versions(job.namespace_, job.id, [&](const Ref<model::Job>& version) {
       return is_all_old = is_all_old && !version->version_tag;
     });

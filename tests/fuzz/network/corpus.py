@@ -54,6 +54,9 @@ CORPUS = {
              b"\x00HTTP/1.1 404 Not Found\r\nContent-Length: 2\r\n\r\nno",
              b"\x05GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n"],
     "token": [TOKEN + b"\n" + json.dumps(KEYS).encode(), b"e30.e30.\n{}"],
+    "join": [b"nomad1." + b"A" * 80, b'{"Secret": "AAAA", "Proof": "-----BEGIN X\\nMAA=\\n-----END ", "Role": "server"}',
+             bytes.fromhex("30713064020101300506032b65703000301e" + ("170d" + b"700101000000Z".hex()) * 2
+                           + "300c310a300806035504030c01613028300506032b6570031f00" + "01" * 30 + "300506032b657003020000")],
     "policy": [b'namespace "*" {\n  policy = "read"\n  capabilities = ["submit-job"]\n  variables {\n    path "a/*" {\n'
                b'      capabilities = ["write"]\n    }\n  }\n}\nnode { policy = "deny" }\n',
                b'{"namespace": {"default": {"policy": "write"}}, "operator": {"policy": "read"}}'],
