@@ -127,6 +127,7 @@ class ManagedTest(support.TestCase):
         authority = one.type("cluster", "ca", "show")
         self.assertEqual(self.succeeds(one.set_up("init")).count("nomad1."), 2)
         self.assertEqual(one.type("cluster", "ca", "show"), authority)
+        self.fails(one.set_up("init", "-advertise", "127.0.0.99"), "was set up with the address")
         self.fails(one.attempt("acl", "bootstrap"), "already done")
         self.fails(one.attempt("job", "status", "-region", "other"), "cannot federate")
         self.fails(one.attempt("cluster", "leave", "one"), "quorum")

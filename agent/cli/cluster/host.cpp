@@ -14,6 +14,7 @@
 #include <unistd.h>
 #include <array>
 #include <filesystem>
+#include <fstream>
 #include "agent/cli/files.hpp"
 
 namespace agent::cli::cluster {
@@ -35,6 +36,11 @@ int with_socket(const core::Address& address, int type, const auto& use) {
   if (descriptor >= 0) ::close(descriptor);
   ::freeaddrinfo(found);
   return error;
+}
+
+int try_to_bind(const std::string& ip, std::uint16_t port) {
+  return with_socket(core::Address::parse(ip, port).value_or(core::Address{}), SOCK_DGRAM,
+                     [](int socket, const addrinfo& at) { return ::bind(socket, at.ai_addr, at.ai_addrlen); });
 }
 
 std::string numeric_host(const sockaddr* address, socklen_t size) {
@@ -82,6 +88,8 @@ std::string own_ip(const std::optional<core::Address>& peer) {
   return out;
 }
 
+bool is_own_ip(const std::string& ip) { return try_to_bind(ip, 0) != EADDRNOTAVAIL; }
+
 Done reach(const core::Address& address) {
   const int error = with_socket(address, SOCK_STREAM, [](int socket, const addrinfo& to) {
     const timeval limit{5, 0};
@@ -98,9 +106,12 @@ std::string dns_obstacle(const std::string& ip) {
   void* const library = ::dlopen("libldns.so.3", RTLD_LAZY);
   if (library == nullptr) return "the package libldns3 is not installed";
   ::dlclose(library);
-  const int error =
-      with_socket(core::Address::parse(ip, 53).value_or(core::Address{}), SOCK_DGRAM,
-                  [](int socket, const addrinfo& at) { return ::bind(socket, at.ai_addr, at.ai_addrlen); });
+  const int error = try_to_bind(ip, 53);
+  // An earlier agent's forwarder hands the port over.
+  std::error_code ignored;
+  for (const auto& process : std::filesystem::directory_iterator("/proc", ignored))
+    if (std::string name; error == EADDRINUSE && std::ifstream(process.path() / "comm") >> name && name == "nomad-dns")
+      return "";
   return error == EADDRINUSE ? "another program uses port 53" : error == EACCES ? "port 53 needs root" : "";
 }
 

@@ -10,6 +10,8 @@ using Done = std::expected<void, std::string>;
 
 /// The IP address from which this machine reaches `peer`, or else its main one. "" if it has none. Sends nothing.
 std::string own_ip(const std::optional<core::Address>& peer);
+/// Whether an interface of this machine has the address.
+bool is_own_ip(const std::string& ip);
 /// Opens and closes a TCP connection.
 Done reach(const core::Address& address);
 /// Returns why the agent could not serve DNS at this address, or "".

@@ -12,6 +12,7 @@
 #include "agent/config/agent_flags.hpp"
 #include "agent/config/managed.hpp"
 #include "core/crypto/certificate.hpp"
+#include "core/describe/text.hpp"
 #include "core/trust/authority.hpp"
 #include "core/trust/invitation.hpp"
 
@@ -37,6 +38,11 @@ client {{
   dns {{
     enabled = {}
   }}
+}}
+
+# The longest life of a file from `nomad connection create`.
+acl {{
+  token_max_expiration_ttl = "{}"
 }}
 
 telemetry {{
@@ -127,6 +133,13 @@ std::expected<boost::json::object, std::string> Machine::request(bool is_server,
   if (ip_.empty()) ip_ = own_ip(peer);
   if (const auto address = core::Address::parse(ip_, 0); !address || address->port != 0 || address->is_unspecified())
     return std::unexpected("give this machine's IP address, without a port, with -advertise");
+  if (const auto written = core::Address::parse(config_.advertise.rpc, 0);
+      config_.managed && written && written->ip != core::Address::parse(ip_, 0)->ip)
+    return std::unexpected(fmt::format(
+        "this machine was set up with the address {}; to start over, run `nomad cluster reset`", written->ip_text()));
+  if (!is_own_ip(ip_))
+    call_.warn(
+        fmt::format("Warning: no interface of this machine has the address {}, which works only behind NAT", ip_));
   std::array<char, 256> host{};
   ::gethostname(host.data(), host.size() - 1);
   if (name_.empty())
@@ -181,13 +194,17 @@ Done Machine::write_config() {
   const std::string obstacle = dns_obstacle(ip_);
   if (!obstacle.empty())
     call_.warn(fmt::format("Warning: DNS is off, because {}. You can enable it in {}", obstacle, config_file()));
+  const core::Duration token_ttl = config_.acl.token_max_expiration_ttl;
   const bool binds_one = core::Address::parse(ip_, 0)->is_loopback() || config_.bind_addr == ip_;
   Done written = put_file(config_file(), fmt::format(cluster_config, boost::json::serialize(Json(config_.data_dir)),
                                                      binds_one           ? ip_
                                                      : ip_.contains(':') ? "::"
                                                                          : "0.0.0.0",
                                                      address_at(config_.ports.http), address_at(config_.ports.rpc),
-                                                     address_at(config_.ports.serf), obstacle.empty()));
+                                                     address_at(config_.ports.serf), obstacle.empty(),
+                                                     token_ttl == config::AgentConfig{}.acl.token_max_expiration_ttl
+                                                         ? "8760h"
+                                                         : core::describe::duration_text(token_ttl)));
   if (written) call_.output("Wrote " + config_file());
   return written;
 }

@@ -90,6 +90,15 @@ Done enrol(Call& call, Machine& machine, const core::trust::Invitation& invitati
                                         : fmt::format("{}", fmt::join(errors, "\n")));
 }
 
+// A dead node stays `ready` until its heartbeat is overdue, which takes minutes after a restore.
+bool is_living_node(Call& call, const Json& node, const std::string& name) {
+  constexpr int attempts = 3;
+  if (text(node, "Name") != name || text(node, "Status") != "ready") return false;
+  for (int attempt = 0; attempt < attempts; ++attempt, call.io().sleep(2 * one_second))
+    if (call.api().get("/v1/client/metadata", {{"node_id", text(node, "ID")}})) return true;
+  return false;
+}
+
 // Returns once no node of this name is both alive and draining.
 Done drain_machine(Call& call, const std::string& name, core::Duration deadline) {
   std::set<std::string> asked;
@@ -97,7 +106,7 @@ Done drain_machine(Call& call, const std::string& name, core::Duration deadline)
     const auto nodes = call.api().get("/v1/nodes");
     if (!nodes) return std::unexpected(nodes.error().text);
     for (const Json& node : items(*nodes)) {
-      if (text(node, "Name") != name || text(node, "Status") != "ready") continue;
+      if (!is_living_node(call, node, name)) continue;
       const std::string path = "/v1/node/" + text(node, "ID");
       if (asked.insert(path).second) {
         call.output(
@@ -158,7 +167,7 @@ Done remove_machine(Call& call, const std::string& name, std::optional<core::Dur
 Done require_no_volumes(Call& call, const std::string& name) {
   const Json nodes = call.api().get("/v1/nodes").value_or(Json());
   for (const Json& node : items(nodes)) {
-    if (text(node, "Name") != name || text(node, "Status") != "ready") continue;
+    if (!is_living_node(call, node, name)) continue;
     const Json volumes = call.api()
                              .get("/v1/volumes", {{"type", "host"}, {"node_id", text(node, "ID")}, {"namespace", "*"}})
                              .value_or(Json());
@@ -198,6 +207,7 @@ int join_cluster(Call& call) {
   if (!runs) return call.fail("Error: " + runs.error());
   if (*runs)
     call.output(fmt::format("\n{} has joined as a {}.", machine.credentials()->name, is_server ? "server" : "client"));
+  if (!is_server) call.output("Run further commands on a server, or here with a file from `nomad connection create`.");
   return 0;
 }
 
@@ -234,7 +244,9 @@ int reset(Call& call) {
     if (const auto code = refused(call, "Delete this machine's key and its copy of the cluster's state? [y/N]",
                                   "Nothing was deleted"))
       return *code;
-  return exit_code(call, machine.reset());
+  const Done done = machine.reset();
+  if (done) call.output("Tasks that were not drained keep running until this machine reboots or joins again");
+  return exit_code(call, done);
 }
 
 }  // namespace agent::cli::cluster

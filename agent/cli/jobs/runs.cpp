@@ -8,7 +8,7 @@
 namespace agent::cli {
 namespace {
 
-constexpr std::int64_t second = 1'000'000'000;
+constexpr std::int64_t nanos_per_second = 1'000'000'000;
 
 struct ResultForm {
   std::string_view name;
@@ -77,7 +77,7 @@ std::string format_author(const Json& author, const Style& style) {
 
 int wait_for_run(Call& call, const std::string& job_id) {
   constexpr int max_failures = 60;  // in a row: a run may outlast an election or a restart of the agent
-  for (int failures = 0;; call.io().sleep(second)) {
+  for (int failures = 0;; call.io().sleep(nanos_per_second)) {
     const auto runs = call.api().get("/v1/job/" + url_escaped(job_id) + "/runs");
     if (!runs) {
       if (runs.error().status != 403 && runs.error().status != 404 && ++failures < max_failures) continue;

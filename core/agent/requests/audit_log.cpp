@@ -73,9 +73,9 @@ void AuditLog::on(Turn& turn, const world::ApiRequested& event) {
     });
   };
   Open open{{}, api::secret_of({.headers = event.headers}), is_wanted(received_stage), is_wanted(complete_stage)};
-  if (!open.wants_received && !open.wants_complete) return;
   open.is_enforced = config_.audit->enforced && path != "/v1/agent/health" && path != "/v1/metrics";
-  open.is_identified = open.secret.empty() || !(config_.acl.enabled || event.by_task);
+  open.is_identified =
+      open.secret.empty() || !(open.wants_received || open.wants_complete) || !(config_.acl.enabled || event.by_task);
   using Object = boost::json::object;
   Object request{
       {"id", rng_.uuid()},
@@ -103,7 +103,8 @@ void AuditLog::on(Turn& turn, const world::ApiRequested& event) {
 bool AuditLog::holds(Turn& turn, ApiRequest& request) {
   if (!config_.audit || request.caller.is_local() || request.caller.is_another_agent()) return false;
   const auto found = open_.find(request.caller.http);
-  if (found == open_.end()) return false;
+  // Its caller has left, perhaps before it was recorded. Only a request that has begun to write goes on.
+  if (found == open_.end()) return request.request.next == nullptr && request.writes == 0;
   Open& open = found->second;
   if (!open.is_identified) {
     const auto who = turn.view()->identity(open.secret);
@@ -124,11 +125,8 @@ bool AuditLog::holds(Turn& turn, ApiRequest& request) {
   return true;
 }
 
-// A request that waits for its caller's identity is routed again even so, and must not pass unrecorded.
 void AuditLog::on(Turn& turn, const world::ApiCancelled& event) {
-  const auto found = open_.find(event.request);
-  if (found != open_.end() && !found->second.wants_received)
-    complete(turn, {event.request, caller_left_status, {}, "the caller closed the connection"});
+  complete(turn, {event.request, caller_left_status, {}, "the caller closed the connection"});
 }
 
 bool AuditLog::complete(Turn& turn, const world::ApiAnswered& response) {
@@ -194,7 +192,6 @@ void AuditLog::release(Turn& turn, Batch batch, const std::string& error) {
     failures_.log(turn, {world::LogLevel::error, "audit", "failed to write the audit log", {{"error", error}}});
   for (world::ApiAnswered& response : batch.responses) turn.out.emplace_back(std::move(response));
   for (ApiRequest& request : batch.requests) {
-    if (!open_.contains(request.caller.http)) continue;
     error.empty() ? turn.route(std::move(request)) : turn.carry_out(request, api::failure(500, audit_refusal));
   }
 }

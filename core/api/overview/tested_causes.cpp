@@ -52,13 +52,13 @@ void test_variable(const Call& call, const model::Allocation& alloc, Problem& pr
     if (const std::size_t at = text->find(need); at != std::string::npos) text->insert(at + need.size(), finding);
 }
 
-struct OwnedService {
+struct DiagnosedService {
   const model::Service* service;
   const model::Task* task;  // null for a service of the group
 };
 
-std::vector<OwnedService> services_in(const model::TaskGroup& group) {
-  std::vector<OwnedService> out;
+std::vector<DiagnosedService> services_in(const model::TaskGroup& group) {
+  std::vector<DiagnosedService> out;
   out.reserve(group.services.size());
   for (const model::Service& service : group.services) out.push_back({&service, nullptr});
   for (const model::Task& task : group.tasks)
@@ -125,7 +125,7 @@ std::set<std::string> services_named(const Call& call, const model::Task& task) 
 
 void test_needed_services(const Call& call, const model::TaskGroup& group, const model::Task& task, Problem& problem) {
   std::set<std::string> names = services_named(call, task);
-  for (const OwnedService& own : services_in(group)) names.erase(own.service->name);
+  for (const DiagnosedService& own : services_in(group)) names.erase(own.service->name);
   for (const std::string& name : names) {
     bool serves = false;
     call.state().allocs_of_service(problem.namespace_, name, [&](const state::Ref<model::Allocation>& alloc) {
