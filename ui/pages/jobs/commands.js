@@ -20,7 +20,7 @@ export function jobActions() {
   /** @type {[string, string, (rows: JobHealth[]) => void, string][]} */
   const all = [
     ['revert-job', 'Start', askStartAll, ''],
-    [can('submit-job') ? 'submit-job' : 'alloc-lifecycle', 'Restart',
+    [can('register-job') ? 'register-job' : 'alloc-lifecycle', 'Restart',
       rows => askRestartJobs(counted(rows.length, 'job'), rows), ''],
     ['deregister-job', 'Stop', askStopAll, 'danger'],
   ];

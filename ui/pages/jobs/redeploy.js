@@ -14,7 +14,7 @@ import { askRestart } from './restart.js';
 
 /** @param {Target} job */
 export function mayRedeploy({ Type, Namespace }) {
-  return ['service', 'system'].includes(Type) && can('submit-job', Namespace);
+  return ['service', 'system'].includes(Type) && can('register-job', Namespace);
 }
 
 /** @param {Target} target @returns {Promise<PlannedRedeploy>} */

@@ -56,7 +56,7 @@ export function runsCard(job) {
   };
   /** @param {string} what @param {Run | null | undefined} run */
   const last = (what, run) => !run ? h('span.muted', `No ${what}`)
-    : h('button.button.small', { onclick: choose(run) }, `Last ${what} `, ago(run.EndTime));
+    : h('button.button.small', { onclick: choose(run) }, h('span', `Last ${what} `, ago(run.EndTime)));
   return card('Latest results', [
     h('div.run-strip', Runs.map(run => {
       const title = `${resultOf(run)}, ${toDate(run.LaunchTime).toLocaleString([], { hourCycle: 'h23' })}`;
