@@ -20,9 +20,9 @@ class History(stage.Case):
         for run in runs:
             self.api.request("DELETE", f"/v1/job/{run}?purge=true")
         self.ui.go("/jobs/dump@default")
-        self.ui.see("Earlier runs were garbage collected", "Last success", "Last failure")
+        self.ui.see("Earlier runs were garbage collected", "Last success ", "Last failure ")
         self.ui.run("document.querySelector('.run-strip .bad').click()")
-        self.ui.see("Result\nfailed", "code 7", "(garbage collected)", where=".run-strip + .facts")
+        self.ui.see("Result\nfailed", "Exit Code: 7", "(garbage collected)", where=".run-strip + .facts")
 
     def test_versions_and_the_activity_name_who_stopped_a_job(self):
         self.stage.run(stage.job("sessions", memory=16))

@@ -22,7 +22,9 @@ class Problems(stage.Case):
         for name, cause in CAUSES.items():
             self.ui.see(name, *cause, where=".problems")
         self.assertNotIn("shop", self.ui.text(".problems"))
-        self.ui.see("shop", "Version 0 was deployed", where=".timeline")
+        # The feed holds the newest changes, which include those of earlier tests.
+        self.run_for_this_test("banner")
+        self.ui.until(r"/banner\n.*\n+Version 0 was deployed/.test(user.text('.timeline'))", "the feed shows the deployment")
 
     def test_the_page_of_a_job_has_the_same_cause(self):
         for name, cause in CAUSES.items():
@@ -141,7 +143,7 @@ class Problems(stage.Case):
         self.ui.see("The largest node has 2048 MiB", "Free capacity", where=".problems")
         self.run_for_this_test("files", group='volume "v" {\n type = "host"\n source = "uploads"\n}')
         self.ui.go("/jobs/files@default")
-        self.ui.see("a host volume (uploads) is missing", "Volumes", where=".problems")
+        self.ui.see('Volume "uploads" is on none of the ready nodes', "Volumes", where=".problems")
         self.assertNotIn("Free capacity", self.ui.text(".problems"))
 
     def test_a_pool_that_goes_down_is_one_problem(self):
