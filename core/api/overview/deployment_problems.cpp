@@ -36,6 +36,7 @@ std::optional<std::uint64_t> restored_version(const Call& call, const model::Job
   if (stable == nullptr) return std::nullopt;
   model::Job copy = job;
   copy.version_tag = stable->version_tag;
+  copy.nomad_token_id = stable->nomad_token_id;  // an automatic revert has no submitter
   return state::spec_changed(*stable, std::move(copy)) ? std::nullopt : std::optional(stable->version);
 }
 
