@@ -13,9 +13,9 @@ cluster:
     telemetry: {problem_interval: 15s}
 workload:
   jobs: 1
-  steps: 1..4
+  steps: 8..10
   from: 20s
-  pause: 1s..5s
+  pause: 1s..4s
   rest: 10s
   types: [service]
   with: [broken_jobs]
