@@ -75,6 +75,14 @@ class ProblemNoticesTest(support.TestCase):
         self.assertEqual([(one["Type"], one["Payload"]["Problem"]["Kind"]) for one in (next(lines), next(lines))],
                          [("ProblemOpened", "unplaced"), ("ProblemResolved", "unplaced")])
 
+    def test_a_server_that_only_gossip_reaches(self) -> None:
+        first = self.agent("first", "server {\n enabled = true\n bootstrap_expect = 1\n}").start().answers()
+        closed = f"127.0.0.1:{support.free_port()}"
+        override = self.write("closed.hcl", f'advertise {{ rpc = "{closed}" }}')
+        self.agent("second", "server { enabled = true }", [f"-config={override}", f"-join=127.0.0.1:{first.serf}"]).start()
+        wait_until(lambda: f"no answer from its RPC address {closed}" in first.nomad("operator", "problems")[1],
+                   "the server is a problem", timeout=2 * support.PATIENCE)
+
     def tls(self, *words: str) -> str:
         return subprocess.run([support.NOMAD, "tls", *words], cwd=self.folder, check=True, capture_output=True, text=True).stderr
 

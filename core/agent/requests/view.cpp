@@ -173,7 +173,21 @@ class Views::View final : public api::View {
       if (const auto found = server::server_of(member); found && found->region == region() && !found->gone())
         out.push_back({found->name, has_failed ? "" : found->impairment, is_working, std::move(warnings)});
     }
+    add_silent_peers(out);
     return out;
+  }
+
+  // Gossip says nothing of a peer that it has never met, or whose RPC port is closed.
+  void add_silent_peers(std::vector<api::TroubledServer>& out) const {
+    constexpr Duration peer_silence_limit = 15s;
+    for (const server::ServerHealth& peer : server_->autopilot().servers()) {
+      const server::ServerFacts& facts = peer.facts;
+      if (peer.healthy || std::min(facts.last_contact, now_.instant - peer.since) < peer_silence_limit) continue;
+      if (facts.serf == gossip::MemberStatus::none) out.push_back({facts.address, ""});
+      const auto is_listed = [&](const api::TroubledServer& one) { return one.name == facts.name && !one.is_working; };
+      if (facts.serf == gossip::MemberStatus::alive && std::ranges::none_of(out, is_listed))
+        out.push_back({facts.name, "the leader gets no answer from its RPC address " + facts.address});
+    }
   }
 
   std::vector<api::RaftPeer> raft_peers() const override {

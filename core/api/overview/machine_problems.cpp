@@ -8,6 +8,7 @@
 #include <fmt/core.h>
 
 #include "core/describe/text.hpp"
+#include "core/model/device_use.hpp"
 #include "core/model/machine_warnings.hpp"
 
 namespace core::api {
@@ -130,7 +131,7 @@ Problem server_problem(const TroubledServer& server) {
   out.facts.advice =
       has_failed
           ? "Check its agent and its network. If it is gone for good, run `nomad server force-leave` with its name."
-          : "Check its disk, its limit of open files and its network link. It recovers by itself.";
+          : "Check its agent, its disk, its limit of open files and its network. It catches up once they work.";
   return out;
 }
 
