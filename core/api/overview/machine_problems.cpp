@@ -161,6 +161,7 @@ std::vector<Problem> machine_problems(const Call& call) {
     for (const char* const key : {warning::certificate_ends, warning::ca_ends, warning::disk_low}) {
       const std::string value = warning_of(*node, key);
       if (value.empty() || of_servers.contains({node->name, key})) continue;
+      if (std::string_view(key) == warning::disk_low && !node->impairment.empty()) continue;  // one cause
       Problem& problem = out.emplace_back(warning_problem(node->name, key, value, call.now.wall));
       problem.node_id = node->id;
       problem.node_name = node->name;

@@ -327,7 +327,8 @@ class DiagnosisRule final : public Rule {
     std::map<std::string, const Shown*> cause_of_node;
     for (const Shown& cause : items_at(overview, "RootCauses"))
       for (const Shown& node : items_at(cause, "Nodes"))
-        if (!cause_of_node.emplace(text_at(node, "ID"), &cause).second)
+        // Each plugin of a node can fail for a reason of its own.
+        if (text_at(cause, "Kind") != "plugin-unhealthy" && !cause_of_node.emplace(text_at(node, "ID"), &cause).second)
           return fmt::format("the overview has {} in two root causes", text_at(node, "Name"));
     std::vector<core::state::Ref<core::model::Node>> down;
     committed_.nodes("", [&](const auto& node) {
