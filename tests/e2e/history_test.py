@@ -10,8 +10,9 @@ from typing import Any
 import support
 from support import wait_until
 
-ONCE = "restart { attempts = 0 }\nreschedule { attempts = 0 }\n"
-REVERTS = 'update {\n min_healthy_time = "500ms"\n progress_deadline = "0s"\n auto_revert = true\n}\nrestart { attempts = 0 }'
+NO_RESTART = "restart { attempts = 0 }"
+ONCE = "reschedule { attempts = 0 }\n"
+REVERTS = 'update {\n min_healthy_time = "500ms"\n progress_deadline = "0s"\n auto_revert = true\n}'
 SOLO = 'server {\n enabled = true\n bootstrap_expect = 1\n}\nclient { enabled = true }\n'
 
 
@@ -24,21 +25,21 @@ class HistoryTest(support.TestCase):
     def dispatch(self, agent: Any, *codes: int) -> list[Any]:
         """Runs one dispatch for each exit code, and returns the runs in that order."""
         self.run_job(agent, "dump", kind="batch", group=ONCE, script="echo dumping; exit $NOMAD_META_code",
-                     more='parameterized { meta_required = ["code"] }')
+                     more='parameterized { meta_required = ["code"] }', task=NO_RESTART)
         for code in codes:
             self.done(agent, "job", "dispatch", "-wait", f"-meta=code={code}", "dump", code=2 if code else 0)
         return list(reversed(agent.read("/v1/job/dump/runs")["Runs"]))
 
     def test_run_wait_exits_with_the_result(self) -> None:
         agent = self.dev_agent()
-        stops_itself = f"trap 'exit 0' TERM INT; NOMAD_ADDR={agent.address} {support.NOMAD} job stop -detach job4; sleep 60 & wait"
-        retries = 'restart { attempts = 0 }\nreschedule {\n attempts = 1\n interval = "1h"\n delay = "5s"\n}'
+        stops = f"trap 'exit 0' TERM INT; NOMAD_ADDR={agent.address} {support.NOMAD} job stop -detach job4; sleep 60 & wait"
+        retries = 'reschedule {\n attempts = 1\n interval = "1h"\n delay = "5s"\n}'
         for code, script, group, words in (
                 (0, f"! mkdir {self.folder}/tried", retries, "succeeded"),
                 (2, "exit 7", ONCE, 'failed: Task "main" failed: Exit Code: 7'),
                 (3, "exec sleep 60", 'max_run_duration = "1s"', 'timed out: Group "work" exceeded its max_run_duration of 1s'),
-                (4, stops_itself, ONCE, "cancelled: The job was stopped")):
-            path = self.write("job.nomad", support.job(f"job{code}", script, "batch", group=group))
+                (4, stops, ONCE, "cancelled: The job was stopped")):
+            path = self.write("job.nomad", support.job(f"job{code}", script, "batch", group=group, task=NO_RESTART))
             self.assertIn(f'Job "job{code}" {words}', self.done(agent, "job", "run", "-wait", path, code=code))
             self.assertIn(f"Result\n{words}", self.done(agent, "job", "status", f"job{code}"))
         self.assertEqual(len(agent.allocs("job0")), 2)
@@ -95,7 +96,7 @@ class HistoryTest(support.TestCase):
         agent.token = tokens["ann"]["SecretID"]
         self.run_job(agent, "web", group=REVERTS, task='env { PASSWORD = "hunter2" }')
         deployed(1)
-        self.run_job(agent, "web", group=REVERTS.replace("500ms", "1m"), script="exit 1")
+        self.run_job(agent, "web", group=REVERTS.replace("500ms", "1m"), script="exit 1", task=NO_RESTART)
         deployed(2)
         self.assertEqual(agent.read("/v1/job/web")["NomadTokenID"], "")
         self.done(agent, "job", "scale", "-detach", "web", "2")
