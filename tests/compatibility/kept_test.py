@@ -75,6 +75,16 @@ class LaterReleaseCases:
         wait_until(lambda: self.events(agent, alloc, "t").count("Started") == 2, "the task that was killed runs again")
         self.assertEqual(len(agent.allocs("stopped", "complete")), 1)
 
+    def test_its_history_starts_only_on_request(self) -> None:
+        agent = self.opened()
+        self.run_job(agent, "before")
+        agent.running("before")
+        self.assertEqual(agent.nomad("job", "stop", "-detach", "before")[0], 0)
+        self.assertEqual(agent.read("/v1/history"), {"Enabled": False, "Entries": []})  # so it can still be downgraded
+        self.assertEqual(agent.nomad("operator", "history", "-start")[0], 0)
+        self.run_job(agent, "after")
+        self.assertEqual(agent.read("/v1/history?job=after")["Entries"][-1]["Kind"], "submitted")
+
     def test_its_tokens_allow_what_they_allowed(self) -> None:
         agent = self.opened()
         accessor, = (token["AccessorID"] for token in agent.read("/v1/acl/tokens") if token["Name"] == "one")
