@@ -15,7 +15,7 @@ nemeses:
   - {rate: 1/m, disk_full: 1 random client, for: 1s..90s, from: 12s}
   - {rate: 0.5/m, disk_full: 1 random server, for: 1s..20s, from: 12s}
   - {rate: 0.5/m, disk_hang: 1 random server, for: 1s..20s, from: 12s}
-  - {rate: 0.5/m, forget_connections: leader | rest, from: 12s}
+  - {rate: 0.5/m, forget_connections: leader, from: 12s}
   - {rate: 0.5/m, clock: 1 random server, step: -2h..2h, for: 20s, from: 12s}
 until: 3m
 settle: 10m

@@ -28,9 +28,9 @@ using core::describe::Kind;
 using core::describe::Type;
 
 // What the cluster itself says of each agent.
-constexpr std::array<std::string_view, 13> taken{"name",      "region",      "datacenter", "data_dir",  "plugin_dir",
-                                                 "bind_addr", "ports",       "addresses",  "advertise", "dev_mode",
-                                                 "enabled",   "server_join", "servers"};
+constexpr std::array<std::string_view, 14> taken{"managed",    "name",      "region",      "datacenter", "data_dir",
+                                                 "plugin_dir", "bind_addr", "ports",       "addresses",  "advertise",
+                                                 "dev_mode",   "enabled",   "server_join", "servers"};
 // Blocks whose keys may stand without them.
 constexpr std::array<std::string_view, 2> blocks{"server", "client"};
 
@@ -38,7 +38,9 @@ bool is_taken(std::string_view key) { return std::find(taken.begin(), taken.end(
 // Whether a server or a client it is, the cluster says; whether it asks for tokens, it does not.
 bool is_taken(const Type& type, std::string_view key) {
   return is_taken(key) && &type != &core::describe::type_of<agent::config::AclConfig>() &&
-         &type != &core::describe::type_of<agent::config::ClientDns>();
+         &type != &core::describe::type_of<agent::config::ClientDns>() &&
+         &type != &core::describe::type_of<agent::config::AuditConfig>() &&
+         &type != &core::describe::type_of<agent::config::BackupConfig>();
 }
 
 std::string_view key_of(const Field& field) {

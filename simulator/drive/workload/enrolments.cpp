@@ -212,6 +212,11 @@ void Enrolments::intrude(const Stranger& stranger) {
 
 void Enrolments::handled(NodeId node, TrueTime /*at*/, const core::world::Event& event,
                          const core::world::Effects& effects) {
+  // The end of a fault may have switched a removed server on again.
+  if (io_sim::World& world = cluster_.world(); !is_removing_ && cluster_.is_server(node) && cluster_.has_left(node))
+    world.at(world.now() + 1s, [&world, node] {
+      if (world.is_up(node)) world.lose_power(node);
+    });
   const auto* const secured = core::base::get_if<core::world::StreamSecured>(&event);
   if (secured == nullptr || revoked_.empty() || cluster_.server(node) == nullptr || secured->stream.value % 2 == 0)
     return;
