@@ -225,6 +225,7 @@ class ManagedTest(support.TestCase):
         self.ready(late)
         wait_until(lambda: "late" in one.type("cluster", "members"), "the client that joined after the backup is readmitted")
         self.assertNotIn(removed.name, one.type("cluster", "members"))
+        wait_until(lambda: removed.name not in one.nodes(), "the node of the removed machine is purged again")
         self.assertIn("kept", servers[1].type("var", "get", "secret"))
         self.fails(self.machine("new").set_up("join", stdin=spare_token), "revoked")
         one.type("job", "run", "-", stdin=JOB % ("after", 5))

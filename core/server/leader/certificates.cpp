@@ -1,7 +1,9 @@
 #include "core/server/leader/certificates.hpp"
 
 #include <algorithm>
+#include <set>
 #include "core/crypto/seal.hpp"
+#include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/trust/authority.hpp"
 
 namespace core::server {
@@ -13,6 +15,24 @@ constexpr Duration certificates_pause = 250ms;
 // Time for the agents to fetch their new certificates. An agent that misses it is still known by its key.
 constexpr Duration retirement_delay = 5s;
 constexpr Duration expired_token_kept = 24h;  // so that its user is told what is wrong
+
+// A restore brings back the nodes of removed machines, and a node's secret is a credential. After the loss of all
+// servers, a node that is newer than the backup may not have been readmitted yet.
+state::DeregisterNodes purge_of_strangers(Leader& leader, const model::ClusterTrust& trust, Now now) {
+  std::set<std::string> names;
+  leader.state().rows<state::ClusterMembers>("", [&](const auto& member) {
+    names.insert(member->name);
+    return true;
+  });
+  state::DeregisterNodes out{{}, {}, now.wall};
+  leader.state().nodes("", [&](const state::Ref<model::Node>& node) {
+    if (names.contains(node->name) || (trust.readmits && node->create_index > trust.modify_index)) return true;
+    out.node_ids = {node->id};
+    out.evals = evaluations_of_node(leader.state(), *node, model::EvalTrigger::node_update, now, leader.rng());
+    return false;
+  });
+  return out;
+}
 
 }  // namespace
 
@@ -71,6 +91,7 @@ std::optional<state::Command> Certificates::next_change(Now now, model::ClusterT
     trust::retire_old_authorities(trust);
     return state::SetClusterTrust{std::move(trust)};
   }
+  if (auto purge = purge_of_strangers(leader_, trust, now); !purge.node_ids.empty()) return purge;
   state::DeleteRows expired{{}, now.wall};
   leader_.state().rows<state::JoinTokens>("", [&](const state::Ref<model::JoinToken>& token) {
     if (token->expiration_time + expired_token_kept < now.wall) expired.rows.push_back({state::JoinTokenRecord{token}});

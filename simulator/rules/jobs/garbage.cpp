@@ -41,9 +41,13 @@ class Garbage final : public Promise {
       if (after == nullptr && before->active() && change.after.job(before->namespace_, before->job_id) != nullptr)
         return fmt::format("a deployment of job {} is garbage collected while it is running", before->job_id);
     for (const auto& [before, after] : change.nodes) {
-      if (after != nullptr || past_.is_requested("/v1/node/" + before->id + "/purge") ||
-          past_.is_requested("/v1/cluster/member/" + before->name))
-        continue;
+      if (after != nullptr || past_.is_requested("/v1/node/" + before->id + "/purge")) continue;
+      bool is_member = change.after.row<core::state::ClusterTrusts>("trust") == nullptr;
+      change.after.rows<core::state::ClusterMembers>("", [&is_member, name = before->name](const auto& member) {
+        is_member = is_member || member->name == name;
+        return !is_member;
+      });
+      if (!is_member) continue;
       if (judged(before->status != model::NodeStatus::down))
         return fmt::format("{} is garbage collected but is not down", before->name);
       if (is_early(change.now, down_since(*before), terms_.node_threshold))
