@@ -94,7 +94,10 @@ void Enrolments::step() {
     return user_.request_once("GET", "/v1/operator/snapshot", "", [this](const Operator::Answer& answer) {
       snapshot_ = answer.status == 200 ? answer.body : "";
     });
-  user_.request_once("PUT", "/v1/operator/snapshot", std::exchange(snapshot_, ""), ignore);
+  user_.request_once("PUT", "/v1/operator/snapshot", std::exchange(snapshot_, ""), [this](const Operator::Answer&) {
+    for (Token& old : tokens_) try_token(old);
+    for (const Stranger& old : strangers_) intrude(old);
+  });
 }
 
 void Enrolments::create_token(const std::function<void(Token*)>& then) {
