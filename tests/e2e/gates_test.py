@@ -163,8 +163,9 @@ class LimitsTest(GateCase):
         self.assert_running(children[:1])
         archive = os.path.join(self.folder, "state.snap")
         self.says(0, "operator", "snapshot", "save", archive)
+        rehearse = ("rehearse", "-for", "1m", "-run", self.file("other"))
         for source in ((), ("-from", archive)):
-            said = " ".join("".join(self.dev.nomad("operator", "rehearse", "-for", "1m", *source, timeout=120)[1:]).split())
+            said = " ".join("".join(self.dev.nomad("operator", *rehearse, *source, timeout=120)[1:]).split())
             for words in ("at position 1 of 1", 'job "migrate" does not exist', "UNPROVEN"):
                 self.assertIn(words, said)
         said = "".join(self.dev.nomad("operator", "snapshot", "save", "-format", "nomad", archive + ".nomad")[1:])

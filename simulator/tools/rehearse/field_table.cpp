@@ -144,7 +144,7 @@ constexpr FieldRow rows_of_fields[] = {
                  "root_key_rotation_threshold oidc_issuer start_join retry_join retry_max retry_interval "
                  "rejoin_after_leave server_join enable_event_broker event_buffer_size job_max_source_size "
                  "deploy_query_rate_limit non_voting_server upgrade_version license_path default_scheduler_config "
-                 "plan_rejection_tracker client_introduction"},
+                 "plan_rejection_tracker client_introduction backup"},
 };
 
 constexpr DoubtfulField rows_of_doubts[] = {
