@@ -134,7 +134,8 @@ std::string refusal_of_dependencies(const state::State& state, const model::Job&
     if (const auto target = state.job(job.namespace_, one.name))
       if (const std::string why = server::refusal_of_target(*target, one); !why.empty())
         return fmt::format("invalid dependency: job \"{}\" {}", one.name, why);
-  return {};
+  // The state refuses a cycle, but a write that it refuses is taken for a conflict and repeated.
+  return state::State(state).apply(state.log_index() + 1, state::RegisterJob{job, {}, {}, {}, {}}).error;
 }
 
 void warn_of_wait(Call& call, const model::Job& job, std::vector<std::string>& warnings) {

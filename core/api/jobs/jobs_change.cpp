@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/api/jobs/gateway_entries.hpp"
+#include "core/api/jobs/job_gates.hpp"
 #include "core/api/jobs/job_intake.hpp"
 #include "core/api/jobs/job_redeploy.hpp"
 #include "core/api/jobs/job_source.hpp"
@@ -32,6 +33,7 @@ Outcome register_again(Call& call, const model::Job& current, const model::Job& 
   if (!volumes::may_use_volumes(call, wanted)) return denied_without(volumes::missing_capability(call, wanted));
   const auto warnings = admit_job(call, wanted);
   if (!warnings) return warnings.error();
+  if (const std::string why = refusal_of_dependencies(call.state(), wanted); !why.empty()) return failure(400, why);
   if (auto writing = write_gateway_entries(call, wanted)) return std::move(*writing);
   model::Job job = wanted;
   job.version_tag.reset();
