@@ -10,6 +10,12 @@ bool has_stable_version(const State& state, const model::Job& job) {
   return found;
 }
 
+// Whether this version was requested earlier, and has waited for its dependencies.
+bool was_waiting_update(const State& state, const model::Job& job) {
+  const auto gate = gate_in(state, job);
+  return gate != nullptr && gate->waits() && gate->update != nullptr && gate->update->submit_time == job.submit_time;
+}
+
 struct Kept final : Promise {
   using Promise::Promise;
 
@@ -25,7 +31,7 @@ struct Kept final : Promise {
              after->id);
     // A failed deployment may revert its job.
     for (const auto& [before, after] : change.jobs)
-      if (before && after && change.deployments.empty())
+      if (before && after && change.deployments.empty() && !was_waiting_update(change.before, *after))
         keep(before->stop != after->stop || before->version != after->version, "a job", "/v1/job");
     for (const auto& [before, after] : change.jobs)
       if (before && after && before->version != after->version && has_stable_version(change.before, *after) &&

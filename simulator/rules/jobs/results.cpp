@@ -92,6 +92,8 @@ class Results final : public Promise {
 
   const char* objection_to(const Change& change, const model::JobRun& run, const model::Job& job,
                            const std::vector<Alloc>& allocs) const {
+    if (const auto gate = gate_in(change.after, job); gate != nullptr && gate->blocks())
+      return run.result == model::RunResult::failed ? nullptr : "its dependency has failed";
     std::set<std::pair<std::string, std::string>> placed, done, done_in_time;
     for (const Alloc& alloc : allocs) {
       const auto& instance = *placed.emplace(alloc->task_group, Past::place_of(*alloc)).first;
