@@ -20,6 +20,7 @@ import support  # noqa: E402
 SLOTS = 10
 JOBS = int(sys.argv[1]) if len(sys.argv) > 1 else 10_000
 CONFIG = f"""
+disable_update_check = true
 server {{
   enabled          = true
   bootstrap_expect = 1
