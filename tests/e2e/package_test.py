@@ -214,7 +214,12 @@ class PackageTest(unittest.TestCase):
                          "the upgrade has not brought guards.hcl back")
 
     def test_7_is_purged(self) -> None:
-        self.run_there("dpkg --purge nomad")
+        # tests/machine/managed_test.py purges a machine with containers.
+        self.run_there("cd /var/lib/nomad && rm -rf log && mkdir -p backups host_volumes static && mount -t tmpfs disk static"
+                       " && touch backups/file host_volumes/file static/file")
+        self.assertIn("Host volumes, backups and logs are kept", self.run_there("dpkg --purge nomad"))
+        self.run_there("cd /var/lib/nomad && rm backups/file host_volumes/file static/file && umount static"
+                       " && rmdir backups host_volumes static /var/lib/nomad")
         self.assertEqual(self.run_there("find / -xdev -name '*nomad*' -not -path '/root/*' -not -path '/proc/*'"), "")
         self.assertEqual(self.run_there("dpkg --list nomad 2>/dev/null | grep ^[a-z]i", check=False), "")
         wait_until(lambda: not self.run_there("grep -lz '^GREETING=hello$' /proc/[0-9]*/environ", check=False),

@@ -217,10 +217,11 @@ class TestCase(unittest.TestCase):
     """The cases of a class share one guest, because a boot takes a minute. They run in the order of their names."""
 
     machine: Machine
+    machine_type = Machine
     files: dict[str, pathlib.Path] = {}
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.machine = Machine({"nomad.deb": make_package(), **cls.files})
+        cls.machine = cls.machine_type({"nomad.deb": make_package(), **cls.files})
         cls.addClassCleanup(cls.machine.close)
         cls.machine.install()
