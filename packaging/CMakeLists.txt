@@ -3,7 +3,7 @@
 include(GNUInstallDirs)
 add_subdirectory(single-file)
 install(TARGETS nomad nomad-sim RUNTIME DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT nomad)
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios monitoring DESTINATION ${CMAKE_INSTALL_DATADIR}/nomad COMPONENT nomad)
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/scenarios monitoring shop DESTINATION ${CMAKE_INSTALL_DATADIR}/nomad COMPONENT nomad)
 install(FILES completions/nomad completions/nomad-sim
   DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT nomad)
 install(FILES completions/_nomad DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions COMPONENT nomad)

@@ -26,7 +26,7 @@ PROGRAMS = {"nomad": "NOMAD_BIN", "nomad-sim": "NOMAD_SIM_BIN"}
 VAULT = os.environ.get("VAULT_BIN") or shutil.which("vault")
 # Read-only commands are retried until their output matches, because registrations, job starts and elections take time.
 LOOKS = re.compile(r"^(scripts/run )?(nomad (\w+ )?status|nomad service |nomad server members|nomad alloc (logs|checks)|curl |"
-                   r"grep |nomad operator .*(list-peers|health))")
+                   r"grep |nomad operator .*(list-peers|health|problems))")
 GOES_ON = re.compile(r"^(scripts/run( nomad agent .*)?|nomad agent .*)$")
 PATIENCE = float(os.environ.get("DOCS_PATIENCE", "60"))
 

@@ -45,6 +45,9 @@ def _project_folder(place: pathlib.Path, programs: dict[str, str]) -> None:
 class Machine:
     """One machine. `address` is its IP address on the page's shared network."""
 
+    patience = 60.0  # seconds for one command
+    last_output = ""
+
     def __init__(self, name: str, address: str, folder: pathlib.Path, programs: dict[str, str]) -> None:
         self.name = name
         self.work = folder / "project"
@@ -78,21 +81,27 @@ class Machine:
             subprocess.run(command, check=True)
         self.type(f"ip link set lo up; ip address add {address}/24 dev eth0; ip link set eth0 up")
 
-    def type(self, command: str, patience: float = 60) -> tuple[int, str]:
+    def type(self, command: str, patience: float | None = None) -> tuple[int, str]:
         """Runs a command and returns its exit code and output."""
         assert self._shell.stdin is not None and self._shell.stdout is not None
         text = f"{{ {command}\n}} </dev/null\nprintf '\\1%d\\1' $?\n"
         self._shell.stdin.write(text.encode())
         self._shell.stdin.flush()
-        printed, end = b"", time.monotonic() + patience
+        printed, end = b"", time.monotonic() + (patience or self.patience)
         while printed.count(_MARK.encode()) < 2:
             ready, _, _ = select.select([self._shell.stdout], [], [], max(0, end - time.monotonic()))
             more = os.read(self._shell.stdout.fileno(), 65536) if ready else b""
             if not more:
                 return -1, printed.decode(errors="replace") + "\n(the command did not finish)"
             printed += more
-        output, code, _ = printed.decode(errors="replace").split(_MARK)
-        return int(code), output
+        self.last_output, code, _ = printed.decode(errors="replace").split(_MARK)
+        return int(code), self.last_output
+
+    def destroy(self) -> None:
+        """Unplugs the machine and kills all its processes."""
+        self.type("ip link delete eth0")
+        self._shell.kill()
+        self._shell.communicate()
 
     def start(self, command: str) -> None:
         """Starts a long-running command in a second terminal, after stopping the previous one."""
