@@ -28,6 +28,8 @@ def leftovers_on(machine):
         with contextlib.suppress(OSError):
             commands.append(f"process {path.name}: " + (path / "cmdline").read_text().replace("\0", " "))
     found = [one for one in commands if not one.startswith("process 1:") and f"agent -config {machine.config}" not in one]
+    if machine.read("/v1/agent/self")["config"]["Managed"]:  # it has DNS, and so exactly one forwarder
+        found.remove(next((one for one in found if one.endswith("nomad __dns ")), "the DNS forwarder"))
     found += [line for line in (machine.root / "proc/1/mounts").read_text().splitlines() if f" {machine.data}/" in line]
     return found + machine.paths_of_allocations(machine.disk) + machine.paths_of_allocations(CGROUPS)
 
