@@ -18,6 +18,7 @@ _INTERNAL = {"COMP_LINE", "COMP_POINT", "GRPC_TIMEOUT"}
 SECTIONS = {
     "Command line": {
         "NOMAD_ADDR": "Address of the agent (`-address`). Default: `http://127.0.0.1:4646`",
+        "NOMAD_JOIN_TOKEN": "[Join token](../operating/managed.md#join-tokens) for `nomad cluster join`",
         "NOMAD_CONNECTION": "[Named connection](../operating/connections.md) to use in place of the current one",
         "SUDO_UID": "Under `sudo`, the user whose browser may also use the proxy of `nomad ui`",
         "NOMAD_REGION": "Region of requests (`-region`)",
