@@ -2,6 +2,8 @@
 
 import json
 import os
+import subprocess
+import time
 import unittest
 
 import support
@@ -49,6 +51,25 @@ class GateCase(support.TestCase):
 
     def file(self, name, **parts):
         return self.write(f"{name}.nomad", support.job(name, **parts))
+
+
+class MonitorTest(GateCase):
+    def test_job_run_outlasts_a_restart_of_the_agent_while_it_waits(self):
+        self.dev = support.Agent(self.folder, "single", SINGLE + 'plugin "raw_exec" {\n config { enabled = true }\n}')
+        self.agents.append(self.dev)
+        self.dev.start().node_is("single", "ready")
+        self.run_job(self.dev, "migrate", kind="batch", script=self.until_told("go"))
+        run = self.enterContext(subprocess.Popen(
+            [support.NOMAD, "job", "run", self.file("web", more=after("migrate"), group=QUICK)],
+            env=self.dev.cli_variables(), stdout=subprocess.PIPE, text=True))
+        self.addCleanup(run.kill)
+        self.assertTrue(any("has not finished" in line for line in run.stdout))
+        self.dev.crash()
+        time.sleep(2)  # longer than the command's polling interval
+        self.dev.start()
+        self.write("go", "")
+        run.communicate(timeout=2 * support.PATIENCE)
+        self.assertEqual(run.returncode, 0)
 
 
 class DependenciesTest(GateCase):

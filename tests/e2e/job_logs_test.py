@@ -103,6 +103,13 @@ class JobLogsTest(support.TestCase):
             run = agent.request("PUT", "/v1/job/greet/dispatch", {"Meta": {"who": who}}).json()["DispatchedJobID"]
             self.assertEqual(self.logs(agent, "-f", "greet"), f"{prefix(agent.allocs(run)[0])}{who}\n")
 
+    def test_a_parent_passes_over_runs_that_wait(self):
+        agent = self.dev_agent()
+        self.submit(agent, "one", "echo up; exec sleep 3600", kind="batch", more="parameterized { max_concurrent = 1 }")
+        runs = [agent.request("PUT", "/v1/job/one/dispatch", {}).json()["DispatchedJobID"] for _ in range(2)]
+        agent.running(runs[0])
+        wait_until(lambda: self.logs(agent, "one").endswith("up\n"), "the log of the first run is shown")
+
     def test_more_logs_than_can_be_followed(self):
         agent = self.dev_agent()
         self.submit(agent, "many", "echo up; exec sleep 3600", count=41)

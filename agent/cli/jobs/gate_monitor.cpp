@@ -24,4 +24,12 @@ std::optional<int> GateMonitor::update(Call& call, const Json& eval) {
   return text(eval, "Type").ends_with("batch") ? std::optional(0) : std::nullopt;
 }
 
+std::expected<Json, ApiError> GateMonitor::get(Call& call, const std::string& path) const {
+  constexpr int max_retries = 60;
+  for (int retries = 0;; ++retries, call.io().sleep(1'000'000'000)) {
+    auto answer = call.api().get(path);
+    if (answer || told_.empty() || retries == max_retries || answer.error().status / 100 == 4) return answer;
+  }
+}
+
 }  // namespace agent::cli

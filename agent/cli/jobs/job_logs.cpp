@@ -215,6 +215,13 @@ std::expected<std::string, int> job_with_logs(Call& call, const Json& job) {
     if (text(run, "ParentID") == id && (!latest || number(run, "CreateIndex") > number(*latest, "CreateIndex")))
       latest = &run;
   if (!latest) return std::unexpected(call.fail(fmt::format("Job {} has no runs with logs", quoted(id))));
+  // A run that waits in line has no logs.
+  const auto rank = [](const Json& run) {
+    return std::pair(text(run, "Status") != "pending", number(run, "CreateIndex"));
+  };
+  if (call.api().get("/v1/job/" + url_escaped(text(*latest, "ID")) + "/gate").value_or(Json()).is_object())
+    for (const Json& run : items(*jobs))
+      if (text(run, "ParentID") == id && rank(run) > rank(*latest)) latest = &run;
   call.warn("Showing the latest run, " + quoted(text(*latest, "ID")));
   return text(*latest, "ID");
 }

@@ -15,7 +15,7 @@ namespace {
 
 constexpr core::Duration evidence_timeout = std::chrono::seconds(2);
 constexpr core::Duration between_looks = std::chrono::seconds(3);
-constexpr std::size_t max_with_evidence = 10;
+constexpr std::size_t max_with_evidence = 50;  // as many as the overview lists
 constexpr std::size_t max_quoted_lines = 3;
 constexpr std::size_t max_quoted_bytes = 300;
 

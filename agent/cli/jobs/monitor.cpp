@@ -98,13 +98,13 @@ int monitor_evaluation(Call& call, std::string id, bool verbose) {
     call.output(heading(call.io().now(), "Monitoring evaluation " + quoted(style.id(id))));
     Json eval;
     while (true) {
-      auto answer = call.api().get("/v1/evaluation/" + url_escaped(id));
+      auto answer = gate.get(call, "/v1/evaluation/" + url_escaped(id));
       if (!answer && answer.error().status == 404) {
         return call.fail(heading(call.io().now(), "No evaluation with id " + quoted(id) + " found"));
       }
       if (!answer) return call.fail(heading(call.io().now(), "Error reading evaluation: " + answer.error().text));
       eval = std::move(*answer);
-      auto allocs = call.api().get("/v1/evaluation/" + url_escaped(id) + "/allocations");
+      auto allocs = gate.get(call, "/v1/evaluation/" + url_escaped(id) + "/allocations");
       if (!allocs) return call.fail(heading(call.io().now(), "Error reading allocations: " + allocs.error().text));
       for (const auto& line : monitor.update(eval, *allocs, call.io().now())) call.output(line);
       if (const auto code = gate.update(call, eval)) return *code;

@@ -97,7 +97,10 @@ Obstacle exhaustion(const model::TaskGroup& group, const std::string& key) {
             {.reason = "resources", .advice = "Raise node_max_allocs, or add nodes.", .dimension = "allocations"}};
   if (key.starts_with("network: reserved port collision"))
     return {fmt::format("a static port is taken ({})", key.substr(key.rfind(' ') + 1)),
-            {.reason = "port", .advice = "Use a dynamic port, or stop the job that has this one."}};
+            {.reason = "port",
+             .advice = group.count > 1 ? "Each instance needs a node on which this port is free. Use a dynamic port, "
+                                         "lower the count, or add nodes."
+                                       : "Use a dynamic port, or stop the job that has this one."}};
   if (key.starts_with("network: "))
     return {fmt::format("no port is available ({})", key),
             {.reason = "port", .advice = "Check the clients' host networks and their range of dynamic ports."}};

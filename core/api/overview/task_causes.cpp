@@ -127,7 +127,7 @@ std::optional<TaskCause> exit_cause(const TaskView& task, std::size_t exit_at) {
   } else if (out.facts.reason == "exit" && exit.exit_code == 0) {
     out.facts.advice =
         "This task must keep running, so any exit is a failure. If the program goes into the background, "
-        "make it stay in the foreground. If it is meant to finish, run it in a batch job.";
+        "make it stay in the foreground. If it is meant to finish, run it in a batch job or as a prestart task.";
   }
   return out;
 }

@@ -19,7 +19,7 @@ using core::trust::Credentials;
 
 Enrolments::Enrolments(Cluster& cluster, core::Duration certificate_ttl, Operator& user, FaultTimes& faults,
                        io_sim::Choices& choices)
-    : cluster_(cluster), user_(user), faults_(faults), chance_(choices.stream("enrolments")) {
+    : cluster_(cluster), user_(user), faults_(faults), chance_(choices.stream("workload", "enrolments")) {
   found(certificate_ttl);
   cluster_.world().watch(this);
   cluster_.world().at(TrueTime{} + 10s, [this] { step(); });

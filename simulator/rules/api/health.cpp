@@ -267,6 +267,16 @@ Expected expected_overview(const Survey& survey, const Call& call) {
   for (const json::value& node : survey.all("node"))
     if (at(node, "Status") == "ready" && !at(survey.find("whole-node", text_at(node, "ID")), "Impairment").is_null())
       problems.push_back(json::object{{"Kind", "node-impaired"}, {"NodeID", at(node, "ID")}});
+  if (at(survey.lists, "scheduler.SchedulerConfig.PauseEvalBroker") == true)
+    problems.push_back(json::object{{"Kind", "scheduling-paused"}});
+  for (const json::value& node : passing(survey.all("node"), "Status == ready and SchedulingEligibility == eligible")) {
+    const json::value whole = survey.find("whole-node", text_at(node, "ID"));
+    for (const char* const kind : {"Drivers", "CSIControllerPlugins", "CSINodePlugins"})
+      if (const json::value plugins = at(whole, kind); plugins.is_object())
+        for (const auto& plugin : plugins.get_object())
+          if (at(plugin.value(), "Healthy") == false && at(plugin.value(), "Detected") != false)
+            problems.push_back(json::object{{"Kind", "plugin-unhealthy"}, {"NodeID", at(node, "ID")}});
+  }
   // These come from gossip, which the state does not record.
   for (const json::value& problem : items_at(call.response, "Problems"))
     if (has_word("server-failed server-impaired", text_at(problem, "Kind"))) problems.push_back(problem);

@@ -98,6 +98,15 @@ void Checks::saw(std::size_t server, std::uint64_t life, core::Now now, const co
                               .state = up.state()};
   for (const core::raft::Server& peer : up.raft()->configuration().servers) peers_[server].insert(peer.id);
   applied(server, now, up.state().index(), up.state().hash());
+  // Two checkers follow the logs from their first entry, which a cluster that began with a snapshot never had. Its
+  // commits and states are compared as those of a ring's recordings are.
+  const auto needs_first_entry = [](const auto& checker) {
+    return dynamic_cast<checkers::LogMatch*>(checker.get()) || dynamic_cast<checkers::History*>(checker.get());
+  };
+  if (seen_.looks == 1 && sight.raft.log().base_index().value > 0) std::erase_if(checkers_, needs_first_entry);
+  if (const auto term = sight.raft.log().term_at(sight.raft.commit_index());
+      term && std::ranges::none_of(checkers_, needs_first_entry))
+    committed(server, now, sight.raft.commit_index().value, term->value);
   for (const auto& checker : checkers_)
     if (auto wrong = checker->saw(sight)) fell(checker->invariant(), now, std::move(*wrong));
 }

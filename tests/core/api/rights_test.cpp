@@ -238,6 +238,9 @@ class Rights : public testing::Test {
 constexpr std::pair<std::string_view, std::string_view> things[] = {
     {"/v1/job/", "web"},
     {"/v1/node/pool/", "gpu"},
+    {"/v1/cluster/credentials/", "a"},
+    {"/v1/cluster/member/", "a"},
+    {"/v1/cluster/token/", "a"},
     {"/v1/node/", "NODE"},
     {"/v1/allocation/", "ALLOC"},
     {"/v1/client/", "ALLOC"},

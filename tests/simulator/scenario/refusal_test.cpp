@@ -183,7 +183,8 @@ INSTANTIATE_TEST_SUITE_P(
               "a.yaml:4:6: found no \"rate\", expected either \"rate: 6/m\" or \"when: vote durable\""},
         Wrong{"NoSuchDial", "cluster: {servers: 3, clients: 2}\nuntil: 1m\nswarm:\n  draw: {cluster.server: [1, 3]}\n",
               "a.yaml:4:10: found \"server\" in \"cluster.server\", expected a key of the cluster that can vary with "
-              "the seed: servers, clients, shape, tls, acls, spares, region, datacenter, racks, machine, config, "
+              "the seed: servers, clients, shape, managed, tls, acls, spares, region, datacenter, racks, machine, "
+              "config, "
               "nodes, log_segment, "
               "append_entries, append_bytes, level, consul, mesh, vault, vault_token_ttl, dns, rsa or transit "
               "(did you mean servers?)"},
