@@ -6,6 +6,7 @@
 #include <array>
 #include <boost/json/serialize.hpp>
 #include <filesystem>
+#include <tuple>
 #include "agent/cli/connections/connections.hpp"
 #include "agent/cli/files.hpp"
 #include "agent/cli/setup/certificates.hpp"
@@ -172,7 +173,7 @@ Done Machine::store(const core::trust::Credentials& credentials, const std::stri
   credentials_ = credentials;
   if (!token.empty()) {
     const Connections connections(call_.io());
-    static_cast<void>(connections.remove(connection_name()));  // from an earlier run with this key
+    std::ignore = connections.remove(connection_name());  // from an earlier run with this key
     const auto folder =
         connections.add(connection_name(), {.address = "https://" + address_at(config_.ports.http),
                                             .token = token,
@@ -249,7 +250,7 @@ Done Machine::stop() const {
 
 Done Machine::reset() {
   if (Done stopped = stop(); !stopped) return stopped;
-  if (credentials_) static_cast<void>(Connections(call_.io()).remove(connection_name()));
+  if (credentials_) std::ignore = Connections(call_.io()).remove(connection_name());
   for (const std::string& one : {server_dir(), path(""), config_file()}) {
     std::error_code error;
     const bool was_there = std::filesystem::remove_all(one, error) > 0;

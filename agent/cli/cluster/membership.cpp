@@ -4,6 +4,7 @@
 #include <boost/json/serialize.hpp>
 #include <filesystem>
 #include <set>
+#include <tuple>
 #include "agent/cli/cluster/commands.hpp"
 #include "agent/cli/cluster/machine.hpp"
 #include "agent/cli/confirm.hpp"
@@ -158,7 +159,7 @@ Done remove_machine(Call& call, const std::string& name, std::optional<core::Dur
                              ". Run this command again to finish");
   }
   // This fails harmlessly for a client.
-  static_cast<void>(call.api().put("/v1/agent/force-leave", {{"node", name}, {"prune", "true"}}));
+  std::ignore = call.api().put("/v1/agent/force-leave", {{"node", name}, {"prune", "true"}});
   call.output(fmt::format("Removed {} and revoked its key", name));
   return {};
 }

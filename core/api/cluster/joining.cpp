@@ -79,7 +79,7 @@ Outcome join(Call& call) {
 // A certificate is public, but so is the answer, and only the key's owner can use it.
 Outcome readmit(Call& call) {
   const auto trusted = trust::trust_of(call.state());
-  const auto refusal = failure(403, "this machine is not a member of the cluster; run `nomad cluster join` on it");
+  Answer refusal = failure(403, "this machine is not a member of the cluster; run `nomad cluster join` on it");
   if (!trusted->readmits) return refusal;
   const trust::Peer peer(call.request.body);
   const auto role = trust::admit(trust::credentials_of(call.state(), {}), nullptr, peer);

@@ -4,6 +4,7 @@
 #include <cstdlib>
 
 #include <boost/json/parse.hpp>
+#include <tuple>
 
 #include "core/base/base64.hpp"
 #include "core/trust/authority.hpp"
@@ -23,8 +24,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     std::abort();
   boost::system::error_code ignored;
   if (const auto body = boost::json::parse(text, ignored); body.is_object())
-    static_cast<void>(trust::read_join_request(body.get_object()));
-  static_cast<void>(trust::parse_credentials(text));
+    std::ignore = trust::read_join_request(body.get_object());
+  std::ignore = trust::parse_credentials(text);
   for (const std::string& chain :
        {text, "-----BEGIN CERTIFICATE-----\n" + core::base::to_base64(text) + "\n-----END CERTIFICATE-----\n"})
     if (trust::admit(own, nullptr, trust::Peer(chain))) std::abort();
