@@ -1,5 +1,6 @@
 #include "io-sim/api_callers.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace io_sim {
@@ -9,6 +10,29 @@ namespace world = core::world;
 world::RequestId ApiCallers::add(ApiCaller caller) {
   open_.emplace(++last_, Open{std::move(caller)});
   return last_;
+}
+
+constexpr std::size_t upload_part_bytes = 4 << 10;
+
+void ApiCallers::offer_body(world::ApiRequested& request) {
+  if (request.method != "PUT" || !request.target.starts_with("/v1/operator/snapshot") ||
+      request.body.size() <= upload_part_bytes)
+    return;
+  open_.at(request.request).unsent = request;
+  request.body.clear();
+  request.body_follows = true;
+  request.headers[world::body_parts_header] = "0";
+}
+
+std::optional<world::Event> ApiCallers::continue_body(world::RequestId request, bool in_parts) {
+  const auto found = open_.find(request);
+  if (found == open_.end()) return std::nullopt;
+  auto& unsent = found->second.unsent;
+  if (!unsent || !in_parts) return std::exchange(unsent, std::nullopt);
+  world::ApiReceived part{request, unsent->body.substr(0, std::max(upload_part_bytes, unsent->body.size() / 4))};
+  unsent->body.erase(0, part.bytes.size());
+  if (part.bytes.empty()) unsent.reset();
+  return part;
 }
 
 void ApiCallers::on(world::ApiAnswered& answered) {

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "core/world/process.hpp"
+#include "core/world/world.hpp"
 
 namespace io_sim {
 
@@ -23,6 +24,10 @@ struct ApiCaller {
 class ApiCallers {
  public:
   core::world::RequestId add(ApiCaller caller);
+  /// Takes a large archive out of an added request, and offers it in parts, as the HTTP server does.
+  void offer_body(core::world::ApiRequested& request);
+  /// Returns what such a request sends after status 100 or an acknowledgement, if anything.
+  std::optional<core::world::Event> continue_body(core::world::RequestId request, bool in_parts);
   void on(core::world::ApiAnswered& answered);
   /// Returns true if the caller consumed a chunk, which must be acknowledged to the agent.
   bool on(const core::world::ApiStreamed& streamed);
@@ -34,6 +39,7 @@ class ApiCallers {
   struct Open {
     ApiCaller caller;
     core::world::ApiAnswered so_far{};
+    std::optional<core::world::ApiRequested> unsent{};
   };
   std::map<core::world::RequestId, Open> open_;
   core::world::RequestId last_;

@@ -48,8 +48,12 @@ class World::Carrier {
   void operator()(world::UseCertificate& use) const { node_.chain = std::move(use.chain); }
   void operator()(world::ReadDirectory& read) const { world_.read_directory(id_, read); }
 
-  void operator()(world::ApiAnswered& answered) const { node_.callers.on(answered); }
+  void operator()(world::ApiAnswered& answered) const {
+    if (answered.status != 100) return node_.callers.on(answered);
+    if (auto body = node_.callers.continue_body(answered.request, answered.more)) link().tell(std::move(*body));
+  }
   void operator()(world::ApiStreamed& streamed) const {
+    if (auto part = node_.callers.continue_body(streamed.request, true)) link().tell(std::move(*part));
     if (node_.callers.on(streamed)) link().tell(world::ApiReceived{streamed.request, ""});
   }
   /// Nothing to do, because watchers have already seen the log line.

@@ -270,6 +270,7 @@ world::RequestId World::open(NodeId id, world::ApiRequested request, ApiCaller c
     return {};
   }
   const world::RequestId number = request.request = nodes_[id]->callers.add(std::move(caller));
+  nodes_[id]->callers.offer_body(request);
   deliver(id, std::move(request), now_);
   return number;
 }
@@ -446,7 +447,7 @@ void World::sends(NodeId id, std::string_view bytes, FaultPoints::Strikes& strik
 core::Duration World::compute_time(Node& node, const world::Compute& compute) {
   // Work that counts its steps takes their time, and that of going to another thread and back.
   const core::Duration usual =
-      compute.pool == world::Pool::agent
+      compute.pool == world::Pool::agent || compute.pool == world::Pool::startup
           ? timings_.compute.draw(node.chance.compute)
           : core::Duration{50'000} + timings_.step * static_cast<std::int64_t>(compute.work->steps());
   if (!node.cpu) return usual;

@@ -63,7 +63,14 @@ std::expected<Json, ApiError> Api::post(std::string_view path, const Json& body)
   return decoded(call("POST", path, {}, &body, nullptr));
 }
 std::expected<Json, ApiError> Api::put_bytes(std::string_view path, std::string body) {
-  return decoded(call("PUT", path, {}, nullptr, nullptr, {}, &body));
+  io_real::net::http::HttpCall raw{.body = std::move(body)};
+  return decoded(call("PUT", path, {}, nullptr, nullptr, {}, &raw));
+}
+
+std::expected<Json, ApiError> Api::upload(std::string_view path, std::uint64_t size,
+                                          decltype(io_real::net::http::HttpCall::read_body) read) {
+  io_real::net::http::HttpCall raw{.body_size = size, .read_body = std::move(read)};
+  return decoded(call("PUT", path, {}, nullptr, nullptr, {}, &raw));
 }
 std::expected<Json, ApiError> Api::remove(std::string_view path, const Query& query, const Json* body) {
   return decoded(call("DELETE", path, query, body, nullptr, {204}));
@@ -125,7 +132,8 @@ io_real::net::http::WebSocketCall Api::websocket(std::string_view path, const Qu
 
 std::expected<std::string, ApiError> Api::call(std::string_view method, std::string_view path, const Query& query,
                                                const Json* body, std::function<bool(std::string_view)> on_chunk,
-                                               std::initializer_list<std::uint16_t> statuses, std::string* raw) {
+                                               std::initializer_list<std::uint16_t> statuses,
+                                               io_real::net::http::HttpCall* raw) {
   const std::string url = url_of(path, query);
   io_real::net::http::HttpCall http = by_hand(std::string(method), url);
   if (body) {
@@ -134,7 +142,9 @@ std::expected<std::string, ApiError> Api::call(std::string_view method, std::str
   }
   if (raw) {
     http.headers["Content-Type"] = "application/octet-stream";
-    http.body = std::move(*raw);
+    http.body = std::move(raw->body);
+    http.body_size = raw->body_size;
+    http.read_body = std::move(raw->read_body);
   }
   http.on_chunk = std::move(on_chunk);
   auto answer = io_.http(http);

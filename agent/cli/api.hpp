@@ -47,6 +47,9 @@ class Api {
   std::expected<Json, ApiError> post(std::string_view path, const Json& body);
   /// Sends bytes that are no JSON.
   std::expected<Json, ApiError> put_bytes(std::string_view path, std::string body);
+  /// The same for bytes that are not in memory.
+  std::expected<Json, ApiError> upload(std::string_view path, std::uint64_t size,
+                                       decltype(io_real::net::http::HttpCall::read_body) read);
   std::expected<Json, ApiError> remove(std::string_view path, const Query& query = {}, const Json* body = nullptr);
   /// The body as bytes.
   std::expected<std::string, ApiError> bytes(std::string_view path, const Query& query);
@@ -70,7 +73,7 @@ class Api {
   std::expected<std::string, ApiError> call(std::string_view method, std::string_view path, const Query& query,
                                             const Json* body, std::function<bool(std::string_view)> on_chunk,
                                             std::initializer_list<std::uint16_t> statuses = {},
-                                            std::string* raw = nullptr);
+                                            io_real::net::http::HttpCall* raw = nullptr);
   /// Of an address such as "unix:///secrets/api.sock", which tasks have; "" for others.
   std::string unix_socket() const;
   std::map<std::string, std::string> credentials() const;

@@ -169,6 +169,12 @@ std::expected<std::vector<std::string>, std::string> list_files(const Streams& i
 std::expected<void, std::string> write_new_file(const Streams& io, const std::string& path, std::string_view bytes,
                                                 int mode) {
   if (io.write_file) return io.write_file(path, bytes);
+  return fill_new_file(path, mode, [&](const AppendToFile& append, const std::string&) { return append(bytes); });
+}
+
+std::expected<void, std::string> fill_new_file(
+    const std::string& path, int mode,
+    const std::function<bool(const AppendToFile& append, const std::string& temporary)>& fill) {
   // Under another name first: a command that is ended meanwhile leaves no half of a key or of a saved state.
   const std::string fresh = fmt::format("{}.new-{}", path, ::getpid());
   const Descriptor file(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode));
@@ -178,11 +184,18 @@ std::expected<void, std::string> write_new_file(const Streams& io, const std::st
     ::unlink(fresh.c_str());
     return std::unexpected(std::move(why));
   };
-  while (!bytes.empty()) {
-    const ssize_t count = ::write(file.number(), bytes.data(), bytes.size());
-    if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return fail();
-    bytes.remove_prefix(static_cast<std::size_t>(count));
+  int write_error = 0;
+  const auto append = [&](std::string_view bytes) {
+    while (!bytes.empty() && write_error == 0) {
+      const ssize_t count = ::write(file.number(), bytes.data(), bytes.size());
+      if (count >= 0) bytes.remove_prefix(static_cast<std::size_t>(count));
+      if (count < 0 && errno != EINTR) write_error = errno;
+    }
+    return write_error == 0;
+  };
+  if (!fill(append, fresh) || write_error != 0) {
+    errno = write_error != 0 ? write_error : ECANCELED;
+    return fail();
   }
   if (::fsync(file.number()) != 0) return fail();
   if (::renameat2(AT_FDCWD, fresh.c_str(), AT_FDCWD, path.c_str(), RENAME_NOREPLACE) == 0) return {};
@@ -237,7 +250,7 @@ core::world::DirectoryRead read_directory(const std::string& path) {
   const Streams disk;
   for (const auto& entry : entries) {
     if (!entry.is_regular_file(error)) continue;
-    auto bytes = read_file(disk, entry.path().string());
+    auto bytes = read_file(disk, entry.path().string(), SIZE_MAX);
     if (!bytes) {
       out.error = entry.path().string() + ": " + bytes.error();
       return out;

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <expected>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -42,5 +43,13 @@ std::expected<void, std::string> replace_file(const Streams& io, const std::stri
 std::expected<void, std::string> write_over(const std::string& path, std::string_view before, std::string_view after);
 /// The regular files of a folder, sorted by name. One that is not there has none.
 core::world::DirectoryRead read_directory(const std::string& path);
+
+/// Appends bytes to a file, and returns false if that fails.
+using AppendToFile = std::function<bool(std::string_view)>;
+/// Like write_new_file(), for bytes that come in parts. `fill` may read what it has appended at `temporary`. The file
+/// gets its name only if `fill` returns true.
+std::expected<void, std::string> fill_new_file(
+    const std::string& path, int mode,
+    const std::function<bool(const AppendToFile& append, const std::string& temporary)>& fill);
 
 }  // namespace agent::cli

@@ -9,7 +9,7 @@ target_sources(core_agent
     recording/moment.cpp recording/recording.cpp recording/replay.cpp
     requests/blocking.cpp requests/client_requests.cpp requests/computations.cpp requests/forwarder.cpp
       requests/held.cpp requests/http_requests.cpp requests/identities.cpp requests/next_hop.cpp requests/replies.cpp
-      requests/quick_reads.cpp requests/request_log.cpp requests/router.cpp requests/server_requests.cpp
+      requests/quick_reads.cpp requests/request_log.cpp requests/router.cpp requests/archive_transfers.cpp requests/server_requests.cpp
       requests/steps.cpp requests/view.cpp requests/watchers.cpp requests/writes.cpp
     rpc/certificate.cpp rpc/inbox.cpp rpc/known_servers.cpp rpc/node_paths.cpp rpc/peer_names.cpp rpc/regions.cpp
       rpc/bulk.cpp rpc/rpc.cpp rpc/transport.cpp rpc/transport_tls.cpp
@@ -25,7 +25,7 @@ target_sources(core_agent
     recording/moment.hpp recording/recording.hpp
     requests/blocking.hpp requests/client_requests.hpp requests/computations.hpp requests/forwarder.hpp
       requests/held.hpp requests/http_requests.hpp requests/identities.hpp requests/next_hop.hpp requests/replies.hpp
-      requests/request.hpp requests/request_log.hpp requests/router.hpp requests/server_requests.hpp requests/steps.hpp
+      requests/request.hpp requests/request_log.hpp requests/router.hpp requests/archive_transfers.hpp requests/server_requests.hpp requests/steps.hpp
       requests/quick_reads.hpp requests/view.hpp requests/watchers.hpp requests/writes.hpp
     rpc/certificate.hpp rpc/inbox.hpp rpc/known_servers.hpp rpc/node_paths.hpp rpc/peer_names.hpp rpc/refused_by.hpp
       rpc/regions.hpp rpc/bulk.hpp rpc/rpc.hpp rpc/silence.hpp rpc/transport.hpp

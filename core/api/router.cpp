@@ -13,6 +13,7 @@
 #include "core/api/catalogue.hpp"
 #include "core/api/cross_site.hpp"
 #include "core/api/namespaces/authority.hpp"
+#include "core/api/operator/archive_route.hpp"
 #include "core/api/route.hpp"
 #include "core/api/routes.hpp"
 #include "core/describe/text.hpp"
@@ -269,7 +270,9 @@ std::expected<Admitted, Outcome> admit(const View& view, const Request& request,
   if (auto refused = read_blocking(call)) return end(std::move(*refused));
   if (auto there = elsewhere(call, found->route->by)) return end(std::move(*there));
   if (auto no = refused(call, found->route->needs)) return end(std::move(*no));
-  if (request.body_follows) return end(Answer{100, {}, ""});
+  const bool takes_parts =
+      query->path() == archive_route && request.method != "GET" && request.headers.contains(world::body_parts_header);
+  if (request.body_follows && !takes_parts) return end(Answer{100, {}, ""});
   const bool is_quick = may_be_quick(*found->route, call);
   return Admitted{found->route,   std::move(*query), std::move(call.id),        std::move(call.identity),
                   call.min_index, call.wait,         found->route->is_computed, is_quick};

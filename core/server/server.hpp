@@ -156,15 +156,20 @@ struct TransferRequested {
   std::string address;
 };
 
+class ArchiveBytes;
+struct SavedArchive;
+
 /// The state as an archive to keep (archive.hpp), as far as this server has applied the log. Ends in SnapshotSaved or
 /// Refused.
 struct SnapshotRequested {
   Tag tag;
+  bool in_pieces = false;
 };
 /// Let the state in this archive take the place of the region's. Ends in Committed or Refused.
 struct RestoreRequested {
   Tag tag;
   std::shared_ptr<const std::string> archive;
+  std::shared_ptr<const ArchiveBytes> pieces{};  // instead of `archive`
 };
 
 /// An operator changed settings that Config has; zero and nothing leave one as it is.
@@ -229,6 +234,7 @@ struct Refused {
 struct SnapshotSaved {
   Tag tag;
   std::string archive;
+  std::shared_ptr<const SavedArchive> pieces{};  // instead of `archive`, if the request was for pieces
 };
 struct ReadReady {
   Tag tag;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/state/restore.hpp"
+#include "core/state/staged_restore.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::state {
@@ -80,7 +81,8 @@ Apply::Error Apply::on(const SetSchedulerConfig& command) {
 Apply::Error Apply::on(const RestoreSnapshot& command) {
   const auto& parts = tables_.restore_parts();
   if (command.part != 0) {
-    if (parts.empty() || parts.front()->restore_id != command.restore_id)
+    if (parts.empty() || parts.front()->restore_id != command.restore_id ||
+        parts.front()->new_index != command.new_index)
       return "another restore has started, or leadership was lost during the restore";
     if (parts.size() != command.part)
       return fmt::format("received part {} of the snapshot, expected part {}", command.part, parts.size());
@@ -89,16 +91,19 @@ Apply::Error Apply::on(const RestoreSnapshot& command) {
     if (command.restore_id.empty()) return {};
   }
   if (command.last) return replace_all(command);
-  tables_.add_restore_part(std::make_shared<const RestorePart>(RestorePart{command.restore_id, command.entries}));
+  tables_.add_restore_part(
+      std::make_shared<const RestorePart>(RestorePart{command.restore_id, command.entries, command.new_index}));
   return {};
 }
 
-// Rows keep their indexes, which say what came after what. So the index goes on above all of them: a saved state may be
+namespace {
+
+// Rows keep their indexes, which say what came after what. So `index` is raised above all of them: a saved state may be
 // of a longer log than this one.
-Apply::Error Apply::replace_all(const RestoreSnapshot& last) {
+std::expected<Tables, std::string> restored_at_once(const Tables& current, const RestoreSnapshot& last,
+                                                    std::uint64_t& index) {
   Restore restore;
-  std::uint64_t index = index_;
-  const auto add = [&](const std::vector<SnapshotEntry>& entries) -> Error {
+  const auto add = [&](const std::vector<SnapshotEntry>& entries) -> std::string {
     for (const SnapshotEntry& entry : entries) {
       if (auto added = restore.add(as_restored_at(index, entry.record)); !added) return added.error();
       if (restore.index() > max_restored_index) return "the snapshot index is too large";
@@ -106,10 +111,26 @@ Apply::Error Apply::replace_all(const RestoreSnapshot& last) {
     }
     return {};
   };
-  for (const Ref<RestorePart>& part : tables_.restore_parts())
-    if (auto error = add(part->entries); !error.empty()) return error;
-  if (auto error = add(last.entries); !error.empty()) return error;
-  auto tables = std::move(restore).finish_tables();
+  for (const Ref<RestorePart>& part : current.restore_parts())
+    if (auto error = add(part->entries); !error.empty()) return std::unexpected(error);
+  if (auto error = add(last.entries); !error.empty()) return std::unexpected(error);
+  return std::move(restore).finish_tables();
+}
+
+std::expected<Tables, std::string> restored_in_stages(Tables current, const RestoreSnapshot& last,
+                                                      std::uint64_t& index) {
+  if (last.new_index > max_restored_index) return std::unexpected("the snapshot index is too large");
+  if (last.new_index < index) return std::unexpected("too many other writes were made during the restore");
+  index = last.new_index;
+  current.add_restore_part(std::make_shared<const RestorePart>(RestorePart{last.restore_id, last.entries, index}));
+  return current.staged()->tables();
+}
+
+}  // namespace
+
+Apply::Error Apply::replace_all(const RestoreSnapshot& last) {
+  std::uint64_t index = index_;
+  auto tables = last.new_index == 0 ? restored_at_once(tables_, last, index) : restored_in_stages(tables_, last, index);
   if (!tables) return tables.error();
   index_ = index;
   keep_trust(std::exchange(tables_, std::move(*tables)));

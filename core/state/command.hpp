@@ -165,6 +165,8 @@ struct RestoreSnapshot {
   bool last = false;
   std::vector<SnapshotEntry> entries;
   WallTime time;
+  /// If it is set, in all parts, the new tables are built as the parts arrive, and the state's index continues here.
+  std::uint64_t new_index = 0;
 };
 /// A deployment goes on: allocations of it are found healthy or not, its status changes, and an older version of the
 /// job may take the place of the one that failed.
@@ -329,7 +331,7 @@ BOOST_DESCRIBE_STRUCT(UpdateAllocsFromClient, (), (allocs, evals, time, reports)
 BOOST_DESCRIBE_STRUCT(UpdateDesiredTransition, (), (transitions, evals, time, chosen_at_index, author))
 BOOST_DESCRIBE_STRUCT(SetClusterMetadata, (), (cluster_id, time, starts_history))
 BOOST_DESCRIBE_STRUCT(SetAutopilotConfig, (), (config, enforce_index, time))
-BOOST_DESCRIBE_STRUCT(RestoreSnapshot, (), (restore_id, part, last, entries, time))
+BOOST_DESCRIBE_STRUCT(RestoreSnapshot, (), (restore_id, part, last, entries, time, new_index))
 BOOST_DESCRIBE_STRUCT(UpdateDeployment, (),
                       (deployment_id, healthy, unhealthy, change, job, eval, time, only_if_current, author))
 BOOST_DESCRIBE_STRUCT(PromoteDeployment, (), (deployment_id, groups, eval, time, author))

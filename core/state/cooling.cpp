@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "core/state/shortlists.hpp"
+#include "core/state/watch.hpp"
 
 namespace core::state {
 namespace {
@@ -135,6 +136,8 @@ void Cooling::before(const Command& command, std::uint64_t log_index, Tables& ta
 void Cooling::after(const std::vector<Touched>& touched, std::uint64_t log_index, Tables& tables) {
   for (const auto& [table, key] : touched) {
     if (table == Table::jobs) note(key, log_index, tables);
+    if (table == Table::jobs && key == watch::any_row(table).key)  // after a restore
+      for (const auto& job : tables.rows<Jobs>()) note(job.key, log_index, tables);
     if ((table == Table::evals || table == Table::allocs) && key.starts_with(view_of_a_job))
       note(std::string_view(key).substr(view_of_a_job.size()), log_index, tables);
   }

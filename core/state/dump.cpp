@@ -5,6 +5,7 @@
 #include <memory>
 
 #include "core/describe/compare.hpp"
+#include "core/state/staged_restore.hpp"
 
 namespace core::state {
 
@@ -146,8 +147,8 @@ bool Dump::allocs() {
 bool Dump::tail() {
   if (state_.autopilot() != nullptr) emit(AutopilotRecord{state_.autopilot()});
   for (const Ref<RestorePart>& part : state_.tables_.restore_parts()) {
-    emit(RestorePartRecord{part->restore_id, part->entries.size()});
-    for (const SnapshotEntry& entry : part->entries) emit(entry.record);
+    emit(RestorePartRecord{part->restore_id, part->entries.size(), part->new_index});
+    for (const SnapshotEntry& entry : part->entries) emit(as_written(*part, entry).record);
   }
   return true;
 }

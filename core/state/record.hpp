@@ -74,6 +74,7 @@ struct AutopilotRecord {
 struct RestorePartRecord {
   std::string restore_id;
   std::uint64_t entries = 0;
+  std::uint64_t new_index = 0;
 };
 /// Comes before the head, when the state holds what the first release did not know, which refuses a snapshot that
 /// begins so. Whoever does not know the level must read no further.
@@ -174,7 +175,7 @@ BOOST_DESCRIBE_STRUCT(DeploymentRecord, (), (deployment))
 BOOST_DESCRIBE_STRUCT(EmbeddedJob, (), (job))
 BOOST_DESCRIBE_STRUCT(AllocRecord, (), (alloc, job))
 BOOST_DESCRIBE_STRUCT(AutopilotRecord, (), (config))
-BOOST_DESCRIBE_STRUCT(RestorePartRecord, (), (restore_id, entries))
+BOOST_DESCRIBE_STRUCT(RestorePartRecord, (), (restore_id, entries, new_index))
 BOOST_DESCRIBE_STRUCT(SnapshotLevel, (), (level, version))
 BOOST_DESCRIBE_STRUCT(PeriodicLaunchRecord, (), (launch))
 BOOST_DESCRIBE_STRUCT(SchedulerConfigRecord, (), (config))

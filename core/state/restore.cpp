@@ -21,37 +21,63 @@ template <class RowRecord>
 std::string Restore::on(const RowRecord& record) {
   const auto& [row] = record;
   if (row == nullptr) return absent;
-  state_.tables_.put<PlainTables::TableOf<RowRecord>>(row);
+  using Of = PlainTables::TableOf<RowRecord>;
+  if (keeps_ == Keeps::all)
+    state_.tables_.put<Of>(row);
+  else
+    state_.tables_.add_to_hash(hash_row(Of::id, Of::key(*row), *row));
   return {};
 }
 
 std::expected<void, std::string> Restore::add(const Record& record) {
   if (awaited_ > 0) {
     part_.entries.push_back({record});
-    if (--awaited_ == 0) state_.tables_.add_restore_part(std::make_shared<const RestorePart>(std::move(part_)));
+    if (--awaited_ == 0) close_part();
     return {};
   }
   const bool begins = base::holds_alternative<SnapshotHead>(record) || base::holds_alternative<SnapshotLevel>(record);
   if (begins == headed_) return std::unexpected("a snapshot must start with exactly one header");
   if (auto error = base::visit([this](const auto& one) { return on(one); }, record); !error.empty())
     return std::unexpected(std::move(error));
-  if (keeps_ == Keeps::only_the_hash) state_.tables_.keep_only_the_hash();
   return {};
 }
 
-std::expected<void, std::string> Restore::add_decoded(const Record& record) {
+void Restore::close_part() {
+  if (keeps_ == Keeps::only_the_hash) return state_.tables_.add_to_hash(part_);
+  state_.tables_.add_restore_part(std::make_shared<const RestorePart>(std::move(part_)));
+}
+
+std::expected<void, std::string> Restore::add_decoded(const Record& record) { return add_in_place(record, IsNew::yes); }
+std::expected<void, std::string> Restore::add_owned(const Record& record) { return add_in_place(record, IsNew::maybe); }
+
+std::expected<void, std::string> Restore::add_in_place(const Record& record, IsNew is_new) {
   const auto* const row = base::get_if<AllocRecord>(&record);
   if (row == nullptr || row->alloc == nullptr || !headed_ || awaited_ > 0) return add(record);
-  if (auto error = put(std::const_pointer_cast<model::Allocation>(row->alloc), row->job, IsNew::yes); !error.empty())
+  if (auto error = put(std::const_pointer_cast<model::Allocation>(row->alloc), row->job, is_new); !error.empty())
     return std::unexpected(std::move(error));
   return {};
+}
+
+std::expected<Tables, std::string> Restore::tables_so_far() const {
+  if (!headed_) return std::unexpected("the snapshot is empty");
+  return state_.tables_;
+}
+
+void Restore::index_by_id() {
+  if (!has_unique_ids_) has_unique_ids_ = state_.tables_.load_by_id(loaded_);
+}
+
+void Restore::index_by_node() {
+  if (!std::exchange(is_indexed_by_node_, true)) state_.tables_.load_by_node(loaded_);
 }
 
 std::expected<State, std::string> Restore::finish() && {
   if (!headed_) return std::unexpected("the snapshot is empty");
   if (awaited_ > 0) return std::unexpected("the snapshot is truncated inside a staged restore part");
-  if (!state_.tables_.finish_loading(std::move(loaded_)))
-    return std::unexpected("the snapshot contains an allocation twice");
+  index_by_id();
+  index_by_node();
+  if (has_unique_ids_ != true) return std::unexpected("the snapshot contains an allocation twice");
+  loaded_.clear();
   jobs_.clear();
   state_.tables_.pack_dead_jobs();
   return std::move(state_);
@@ -83,7 +109,7 @@ std::string Restore::on(const SnapshotHead& record) {
 }
 
 std::string Restore::on(const JobVersionRecord& record) {
-  if (record.job == nullptr) return absent;
+  if (record.job == nullptr || keeps_ == Keeps::only_the_hash) return on<JobVersionRecord>(record);
   const auto current = state_.job(record.job->namespace_, record.job->id);
   const bool is_same =
       current != nullptr && current->modify_index == record.job->modify_index && describe::equal(*current, *record.job);
@@ -93,7 +119,7 @@ std::string Restore::on(const JobVersionRecord& record) {
 
 std::string Restore::on(const EmbeddedJob& record) {
   if (record.job == nullptr) return absent;
-  jobs_.push_back({record.job, describe::hash_of(*record.job)});
+  jobs_.push_back({keeps_ == Keeps::all ? record.job : nullptr, describe::hash_of(*record.job)});
   const model::Job& job = *record.job;
   for (const auto& stored :
        {state_.job(job.namespace_, job.id), state_.job_version(job.namespace_, job.id, job.version)})
@@ -129,9 +155,9 @@ std::string Restore::on(const AutopilotRecord& record) {
 }
 
 std::string Restore::on(const RestorePartRecord& record) {
-  part_ = {record.restore_id, {}};
+  part_ = {record.restore_id, {}, record.new_index};
   awaited_ = record.entries;
-  if (awaited_ == 0) state_.tables_.add_restore_part(std::make_shared<const RestorePart>(std::move(part_)));
+  if (awaited_ == 0) close_part();
   return {};
 }
 

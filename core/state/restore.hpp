@@ -4,6 +4,7 @@
 #include <deque>
 #include <expected>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,13 @@ class Restore {
   /// The same for a record that a decoder has just created and nobody else reads. Its row is changed and kept, not
   /// copied. An allocation must not come twice.
   std::expected<void, std::string> add_decoded(const Record& record);
+  /// Like add_decoded(), but the row is indexed at once, so that tables_so_far() has it.
+  std::expected<void, std::string> add_owned(const Record& record);
+  /// Dead jobs are not packed in these.
+  std::expected<Tables, std::string> tables_so_far() const;
+  /// The two long steps of finish(). A caller may take them before it, after the last record, on two threads.
+  void index_by_id();
+  void index_by_node();
   /// The index of the state that was saved; 0 before the head.
   std::uint64_t index() const { return state_.index(); }
   /// After the last record. An error when there was no head.
@@ -40,7 +48,9 @@ class Restore {
   std::string on(const AllocRecord& record);
   std::string on(const AutopilotRecord& record);
   std::string on(const RestorePartRecord& record);
+  void close_part();
   enum class IsNew { maybe, yes };
+  std::expected<void, std::string> add_in_place(const Record& record, IsNew is_new);
   std::string put(std::shared_ptr<model::Allocation> alloc, std::uint64_t job_number, IsNew is_new);
 
   Keeps keeps_;
@@ -50,6 +60,8 @@ class Restore {
   std::uint64_t awaited_ = 0;                  // records of it
   std::vector<Tables::Row<model::Job>> jobs_;  // number 1 is at 0
   std::deque<Tables::Loaded> loaded_;
+  std::optional<bool> has_unique_ids_;  // empty until index_by_id()
+  bool is_indexed_by_node_ = false;
 };
 
 /// The record as an operator's restore puts it into the tables at `index`: clients look at each allocation anew, and

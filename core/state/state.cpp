@@ -34,6 +34,13 @@ Applied State::apply(std::uint64_t log_index, const Command& command) {
   return applied;
 }
 
+bool State::is_large() const {
+  constexpr std::size_t many_rows = 1000;
+  std::size_t rows = tables_.allocs().size();
+  PlainTables::for_each([&]<class Of>(Of) { return rows += tables_.rows<Of>().size(), true; });
+  return rows >= many_rows || tables_.staged() != nullptr;
+}
+
 std::uint64_t State::recomputed_hash() const {
   return tables_.cold().jobs().empty() ? tables_.recomputed_hash() : with_dead_jobs_cold(false).recomputed_hash();
 }

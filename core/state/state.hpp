@@ -112,6 +112,8 @@ class State {
   model::SchedulerConfig scheduler_config() const;
   /// Parts of a restore are here, and the last is not.
   bool restoring() const { return !tables_.restore_parts().empty(); }
+  /// Whether freeing the last copy may take too long for the event loop.
+  bool is_large() const;
 
   /// Those that operators have described, those that are always there, and those that nodes name. Null: there is none
   /// of this name.

@@ -12,6 +12,7 @@
 #include "core/describe/hash.hpp"
 #include "core/model/serving.hpp"
 #include "core/state/shortlists.hpp"
+#include "core/state/staged_restore.hpp"
 
 namespace core::state {
 namespace {
@@ -63,7 +64,8 @@ std::uint64_t part_hash(std::uint64_t before, const RestorePart& part) {
   describe::Hasher hasher;
   hasher.add(before);
   hasher.add(part.restore_id);
-  for (const SnapshotEntry& entry : part.entries) hasher.add(describe::hash_of(entry));
+  if (part.new_index != 0) hasher.add(part.new_index);
+  for (const SnapshotEntry& entry : part.entries) hasher.add(describe::hash_of(as_written(part, entry)));
   return hasher.value();
 }
 
@@ -77,6 +79,27 @@ void fetch_keys(const model::Allocation& soon, const model::Allocation& later) {
   __builtin_prefetch(&later.node_id);
   __builtin_prefetch(&later.client_status);
   __builtin_prefetch(&later.alloc_modify_index);
+}
+
+/// Visits rows by group, and within it nearly in the order of their IDs, so that they fill one leaf after another.
+void in_order(const std::deque<Tables::Loaded>& rows, std::uint64_t Tables::Loaded::* group,
+              base::FunctionRef<void(const Tables::AllocRow&)> visit) {
+  struct Key {
+    std::uint64_t group, id;
+    const Tables::AllocRow* row;
+  };
+  std::vector<Key> keys;
+  keys.reserve(rows.size());
+  for (const Tables::Loaded& one : rows) keys.push_back({one.*group, one.id_hint, &one.row});
+  std::ranges::sort(keys,
+                    [](const Key& a, const Key& b) { return a.group != b.group ? a.group < b.group : a.id < b.id; });
+  for (std::size_t at = 0; at < keys.size(); ++at) {
+    if (at + 3 * rows_ahead < keys.size()) {
+      __builtin_prefetch(keys[at + 3 * rows_ahead].row);
+      fetch_keys(*keys[at + rows_ahead].row->value, *keys[at + 2 * rows_ahead].row->value);
+    }
+    visit(*keys[at].row);
+  }
 }
 
 template <class Map>
@@ -189,33 +212,25 @@ Tables::Loaded Tables::load(Ref<model::Allocation> alloc, std::uint64_t job_hash
   sum_ += hash;
   reindex(nullptr, alloc);
   const std::uint64_t id_hint = detail::hint_of(alloc->id);
-  return {id_hint, {std::move(alloc), hash, job_hash}};
+  const std::uint64_t node_hint = detail::hint_of(alloc->node_id);
+  return {id_hint, {std::move(alloc), hash, job_hash}, node_hint};
 }
 
-bool Tables::finish_loading(std::deque<Loaded> rows) {
-  std::ranges::sort(rows, [](const Loaded& a, const Loaded& b) {
-    return a.id_hint != b.id_hint ? a.id_hint < b.id_hint : a.row.value->id < b.row.value->id;
+bool Tables::finish_loading(std::deque<Loaded> rows) {  // NOLINT(performance-unnecessary-value-param): frees them
+  load_by_node(rows);
+  return load_by_id(rows);
+}
+
+bool Tables::load_by_id(const std::deque<Loaded>& rows) {
+  const std::size_t before = allocs_.size();
+  in_order(rows, &Loaded::id_hint, [&](const AllocRow& row) { allocs_.writable(row.value->id) = row; });
+  return allocs_.size() == before + rows.size();
+}
+
+void Tables::load_by_node(const std::deque<Loaded>& rows) {
+  in_order(rows, &Loaded::node_hint, [&](const AllocRow& row) {
+    (row.value->client_terminal() ? ended_allocs_by_node_ : allocs_by_node_).put(row.value->node_id, row.value);
   });
-  std::unordered_map<std::uint64_t, std::size_t> list_by_node_hint;
-  std::vector<std::vector<Ref<model::Allocation>>> node_lists;
-  for (; !rows.empty(); rows.pop_front()) {
-    if (rows.size() > 2 * rows_ahead) fetch_keys(*rows[rows_ahead].row.value, *rows[2 * rows_ahead].row.value);
-    AllocRow& stored = allocs_.writable(rows.front().row.value->id);
-    if (stored.value != nullptr) return false;
-    stored = std::move(rows.front().row);
-    const auto [list, is_new] =
-        list_by_node_hint.try_emplace(detail::hint_of(stored.value->node_id), node_lists.size());
-    (is_new ? node_lists.emplace_back() : node_lists[list->second]).push_back(stored.value);
-  }
-  // A node's index stays in the cache while its allocations are added.
-  for (std::vector<Ref<model::Allocation>>& list : node_lists) {
-    const std::vector<Ref<model::Allocation>> allocs = std::move(list);
-    for (std::size_t at = 0; at < allocs.size(); ++at) {
-      if (at + 2 * rows_ahead < allocs.size()) fetch_keys(*allocs[at + rows_ahead], *allocs[at + 2 * rows_ahead]);
-      index_by_node(allocs[at]);
-    }
-  }
-  return true;
 }
 
 void Tables::store(Ref<model::Allocation> alloc, std::optional<std::uint64_t> known_job_hash) {
@@ -378,13 +393,21 @@ void Tables::put(Ref<model::AutopilotConfig> config) {
   autopilot_ = std::move(config);
 }
 
+void Tables::add_to_hash(const RestorePart& part) { restore_hash_ = part_hash(restore_hash_, part); }
+
 void Tables::add_restore_part(Ref<RestorePart> part) {
-  restore_hash_ = part_hash(restore_hash_, *part);
+  if (part->new_index != 0) part = as_restored(*part);
+  add_to_hash(*part);
+  if (part->new_index != 0) {
+    if (staged_.use_count() != 1) staged_ = std::make_shared<StagedRestore>(staged_ ? *staged_ : StagedRestore());
+    staged_->add(*part);
+  }
   restore_parts_.push_back(std::move(part));
 }
 
 void Tables::drop_restore_parts() {
   restore_parts_.clear();
+  staged_.reset();
   restore_hash_ = 0;
 }
 

@@ -28,6 +28,7 @@
 namespace core::state {
 
 class Shortlists;
+class StagedRestore;
 
 /// A row that a command changed: what watchers of that key, or of a prefix of it, wake on (watch.hpp).
 struct Touched {
@@ -54,6 +55,7 @@ struct JobUse {
 struct RestorePart {
   std::string restore_id;
   std::vector<SnapshotEntry> entries;
+  std::uint64_t new_index = 0;  // if set, the entries share their rows with Tables::staged()
 };
 
 class Tables {
@@ -93,6 +95,8 @@ class Tables {
   /// Null until a leader has set one.
   const Ref<model::AutopilotConfig>& autopilot() const { return autopilot_; }
   const std::vector<Ref<RestorePart>>& restore_parts() const { return restore_parts_; }
+  /// The tables that those parts have built so far. Null unless they have a `new_index`.
+  const StagedRestore* staged() const { return staged_.get(); }
 
   /// Groups: the ID of the node or evaluation, or the job_key.
   /// Those that have ended on their clients are in ended_allocs_by_node() instead.
@@ -132,14 +136,20 @@ class Tables {
   struct Loaded {
     std::uint64_t id_hint = 0;
     AllocRow row;
+    std::uint64_t node_hint = 0;
   };
   /// A faster put() for many new allocations, which finish_loading() then inserts in the order of their IDs. Until
   /// then, only other rows may be read or written.
   Loaded load(Ref<model::Allocation> alloc, std::uint64_t job_hash);
   /// Returns false if an ID was not new. The tables must then be discarded.
   bool finish_loading(std::deque<Loaded> rows);
+  /// The two halves of finish_loading(). They may run at the same time.
+  bool load_by_id(const std::deque<Loaded>& rows);
+  void load_by_node(const std::deque<Loaded>& rows);
   /// Adds an allocation to hash() without storing it.
   void add_to_hash(const model::Allocation& alloc, std::uint64_t job_hash);
+  void add_to_hash(const RestorePart& part);
+  void add_to_hash(std::uint64_t hash_of_row) { sum_ += hash_of_row; }
   /// Records in a node's row that its client has reported on allocations at `index`. Unknown nodes are ignored.
   void note_report(std::string_view node_id, std::uint64_t index,
                    std::optional<std::pair<std::uint64_t, std::uint64_t>> life_and_number);
@@ -213,6 +223,7 @@ class Tables {
   Ref<model::AutopilotConfig> autopilot_;
   std::uint64_t autopilot_hash_ = 0;
   std::vector<Ref<RestorePart>> restore_parts_;
+  std::shared_ptr<StagedRestore> staged_;  // copied before a write, unless only these tables hold it
   std::uint64_t restore_hash_ = 0;
 
   AllocIndex allocs_by_node_;

@@ -39,6 +39,10 @@ struct ApiRequested {
   bool body_follows = false;
   std::string remote_address{};  // IP:PORT; empty at a task's socket
 };
+/// A header of a request with `body_follows`, which offers the body in parts. Its value counts the agents that have
+/// forwarded the offer. Status 100 with `more` accepts it: each part then comes as an ApiReceived, which an ApiStreamed
+/// acknowledges. An empty part ends the body, and a second ApiAnswered ends the request.
+inline constexpr const char* body_parts_header = "x-nomad-body-parts";
 /// Event: a message of the websocket that a request has become (ApiAnswered with status 101).
 struct ApiReceived {
   RequestId request;
@@ -132,6 +136,7 @@ enum class Pool : std::uint8_t {
   requests,        // API requests, within a small budget
   large_requests,  // those that need more
   templates,
+  startup,  // loading the state. These threads end afterwards, so that the others can reuse what they have allocated
 };
 /// Effect: run `work`, then answer with Computed. `label` says what it is, for traces ("schedule service").
 struct Compute {

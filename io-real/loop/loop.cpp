@@ -187,7 +187,7 @@ struct Loop::Impl {
   std::unique_ptr<net::Resolver> resolver;
   RelaySockets relays{context};
   dns::Server name_server{context, [this](world::Event event) { post(std::move(event)); }};
-  std::array<std::unique_ptr<Workers>, 4> workers;  // by world::Pool
+  std::array<std::unique_ptr<Workers>, 5> workers;  // by world::Pool
   std::unique_ptr<telemetry::Inspector> inspector;
   telemetry::MetricSender metrics{[this](const world::Logged& line) { log->write(now.wall, line); }};
 };
@@ -219,7 +219,8 @@ std::expected<void, std::string> Loop::Impl::open() {
   use(config.tls);
   resolver = std::make_unique<net::Resolver>(report);
   workers = {std::make_unique<Workers>(config.workers, report), std::make_unique<Workers>(request_threads, report),
-             std::make_unique<Workers>(1, report), std::make_unique<Workers>(template_threads, report)};
+             std::make_unique<Workers>(1, report), std::make_unique<Workers>(template_threads, report),
+             std::make_unique<Workers>(0, report, Workers::Idle::end)};
   inspector = std::make_unique<telemetry::Inspector>(config.log.file ? config.log.file->current_file() : "", report);
   return {};
 }

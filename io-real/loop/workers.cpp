@@ -21,10 +21,11 @@ constexpr int niceness_of_large_requests = 5;
 
 }  // namespace
 
-Workers::Workers(unsigned threads, Report report)
+Workers::Workers(unsigned threads, Report report, Idle when_idle)
     : report_(std::move(report)),
-      most_threads_(threads != 0 ? threads : std::max(1U, std::thread::hardware_concurrency())) {
-  add_thread();  // now: later the system may have none to give
+      most_threads_(threads != 0 ? threads : std::max(1U, std::thread::hardware_concurrency())),
+      when_idle_(when_idle) {
+  if (when_idle == Idle::wait) add_thread();  // now: later the system may have none to give
 }
 
 void Workers::add_thread() {
@@ -46,18 +47,21 @@ void Workers::carry_out(world::Compute compute) {
   std::unique_lock lock(mutex_);
   waiting_.push_back(std::move(compute));
   const bool all_are_busy = waiting_.size() > idle_;
+  const std::size_t running = threads_.size() - ended_;
   lock.unlock();
   changed_.notify_one();
-  if (!all_are_busy || threads_.size() >= most_threads_) return;
+  if (!all_are_busy || running >= most_threads_) return;
   try {
     add_thread();
   } catch (const std::system_error&) {
-    most_threads_ = threads_.size();
+    if (running == 0) throw;
+    most_threads_ = running;
   }
 }
 
 void Workers::wait_for_work(std::unique_lock<std::mutex>& lock) {
   const auto has_work = [this] { return stopping_ || !waiting_.empty(); };
+  if (when_idle_ == Idle::end) return static_cast<void>(changed_.wait_for(lock, idle_before_tidying, has_work));
   for (int done = 0; done < tidyings && !changed_.wait_for(lock, idle_before_tidying, has_work); ++done) {
     const bool is_first = !std::exchange(was_idle_, true);
     lock.unlock();
@@ -75,7 +79,7 @@ void Workers::run() {
     ++idle_;
     wait_for_work(lock);
     --idle_;
-    if (stopping_) return;
+    if (stopping_ || waiting_.empty()) return static_cast<void>(++ended_);
     auto compute = std::move(waiting_.front());
     waiting_.pop_front();
     lock.unlock();

@@ -18,8 +18,9 @@ class Workers {
  public:
   using Report = std::function<void(core::world::Event)>;
 
+  enum class Idle { wait, end };
   /// `threads` 0: as many as there are cores. All but the first are started when there is work for them.
-  Workers(unsigned threads, Report report);
+  Workers(unsigned threads, Report report, Idle when_idle = Idle::wait);
   /// Drops what waits, and joins what runs.
   ~Workers();
 
@@ -39,7 +40,9 @@ class Workers {
   bool stopping_ = false;                     // guarded by mutex_
   std::size_t idle_ = 0;                      // guarded by mutex_
   bool was_idle_ = false;                     // guarded by mutex_
+  std::size_t ended_ = 0;                     // of threads_; guarded by mutex_
   std::size_t most_threads_;
+  Idle when_idle_;
   std::vector<std::thread> threads_;
 };
 

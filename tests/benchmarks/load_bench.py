@@ -4,8 +4,9 @@
     NOMAD_BIN=build/release/bin/nomad NOMAD_SIM_BIN=build/release/bin/nomad-sim \\
         python3 tests/benchmarks/load_bench.py [--clients N] [--allocs N]
 
-The phases are: clients register; service jobs are placed and become healthy; the cluster idles; the leader is killed
-and restarted; all servers are killed and restarted. At the end, every node must be ready, every allocation must be
+The phases are: clients register; service jobs are placed and become healthy; the cluster idles; a follower is killed
+and restarted, then the leader, then all servers; a snapshot is saved and restored through a follower, without an election.
+At the end, every node must be ready, every allocation must be
 running, no task may have started twice, and no node may have missed a heartbeat. Otherwise the exit code is 1.
 """
 import argparse
@@ -178,6 +179,39 @@ class Bench:
     def idle(self):
         time.sleep(self.arguments.idle)
 
+    def follower(self):
+        self.wait("a leader", self.leader)
+        return next(server for server in self.servers if server is not self.leader())
+
+    def restart_one(self):
+        server, own = self.follower(), os.environ["NOMAD_BIN"]
+        seconds = {program: [] for program in (self.arguments.other, own) if program}
+        for program in list(seconds) * 3:
+            index = self.applied_index(server)
+            self.kill(server)
+            server.command[0] = program
+            began = server.start()
+            self.wait("the server's state", lambda: self.applied_index(server) >= index)
+            seconds[program].append(time.monotonic() - began)
+        self.recover(index)
+        return "; ".join(f"{'it' if program == own else 'the other program'} has caught up after "
+                         f"{', '.join(f'{one:.1f}' for one in times)} s" for program, times in seconds.items())
+
+    def snapshot(self, verb):
+        server, term = self.follower(), self.term()
+        path = os.path.join(os.path.dirname(server.log), "saved.snap")
+        before = [usage_of(one.process)[1] for one in self.servers]
+        began = time.monotonic()
+        done = subprocess.run([server.command[0], "operator", "snapshot", verb, f"-address=http://127.0.0.1:{server.http}", path],
+                              capture_output=True, text=True, check=False)
+        took = time.monotonic() - began
+        if verb == "restore":
+            self.idle()  # the clients fetch their allocations again
+        if done.returncode != 0 or self.term() != term:
+            raise Failed(f"snapshot {verb}: {self.term() - term} elections. {done.stderr}")
+        growth = " / ".join(f"{usage_of(one.process)[2] / size:.2f}" for one, size in zip(self.servers, before))
+        return f"{os.path.getsize(path) / 1e6:.0f} MB in {took:.0f} s; peak memory is {growth} of that before"
+
     def kill_leader(self):
         self.wait("a leader", self.leader)
         leader = self.leader()
@@ -206,6 +240,9 @@ class Bench:
     def measure(self, name, phase):
         began, cpu, load_cpu, term = time.monotonic(), self.cpu(), usage_of(self.load.process)[0], self.term()
         first, failed = len(self.load.heartbeat_us), self.load.last["heartbeats_failed"]
+        for server in self.servers:
+            with open(f"/proc/{server.process.pid}/clear_refs", "w") as file:
+                file.write("5")  # resets the peak
         note = phase() or ""
         times = sorted(self.load.heartbeat_us[first:])
         ranks = " / ".join(f"{times[math.ceil(len(times) * share) - 1] / 1000:.1f}" for share in (0.5, 0.99, 1)) if times else ""
@@ -219,8 +256,11 @@ class Bench:
     def run(self):
         print("| phase | seconds | CPU seconds of each server | MiB of a server: now / at most | heartbeats: answered / failed "
               "| ms: p50 / p99 / max | elections | CPU seconds of the load | |\n" + "| --- " * 9 + "|")
-        for name, phase in (("register", self.register), ("place", self.place), ("idle", self.idle),
-                            ("kill the leader", self.kill_leader), ("restart all servers", self.restart_all)):
+        phases = {"register": self.register, "place": self.place, "idle": self.idle, "restart a follower": self.restart_one}
+        if not self.arguments.other:
+            phases |= {"kill the leader": self.kill_leader, "restart all servers": self.restart_all,
+                       "save a snapshot": lambda: self.snapshot("save"), "restore it": lambda: self.snapshot("restore")}
+        for name, phase in phases.items():
             self.measure(name, phase)
         found = {"ready nodes": (self.nodes_ready(), self.arguments.clients),
                  "running allocations": (self.allocs_running(), self.arguments.allocs),
@@ -243,6 +283,7 @@ def main(bench=Bench, description=__doc__, **defaults):
     parser.add_argument("--heartbeats", type=int, default=50, help="the servers' max_heartbeats_per_second")
     parser.add_argument("--idle", type=float, default=30, help="seconds of the phase in which nothing happens")
     parser.add_argument("--patience", type=float, default=PATIENCE_SECONDS, help="seconds that each wait may take")
+    parser.add_argument("--other", help="restart the follower with this newer program too, and end there")
     parser.add_argument("--folder", help="keep the servers' logs and data here")
     parser.set_defaults(**defaults)
     arguments = parser.parse_args()

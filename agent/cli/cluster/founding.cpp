@@ -12,7 +12,7 @@
 #include "core/base/release.hpp"
 #include "core/base/text.hpp"
 #include "core/crypto/certificate.hpp"
-#include "core/server/archive/archive.hpp"
+#include "core/server/archive/restore_commands.hpp"
 #include "core/server/consensus/entries.hpp"
 #include "core/server/consensus/snapshots.hpp"
 #include "core/trust/authority.hpp"
@@ -34,7 +34,7 @@ std::string random_uuid() {
 }
 
 struct Foundation {
-  std::vector<state::Command> commands;  // the restore of a backup, if any
+  state::State restored;  // from a backup, if any
   state::SetClusterTrust trust;
 };
 
@@ -56,14 +56,15 @@ Done found(Call& call, Machine& machine, core::model::ClusterMember own, Foundat
                                               now});
   }
   std::erase_if(first.members, [&](const auto& other) { return other.key_id == own.key_id; });
-  if (foundation.commands.empty()) foundation.commands.emplace_back(state::BootstrapAcl{token, 0, now});
-  foundation.commands.emplace_back(first);
-  foundation.commands.insert(foundation.commands.end(), removals.begin(), removals.end());
-  foundation.commands.emplace_back(state::AddMember{own, token, now});
+  std::vector<state::Command> commands;
+  if (foundation.restored.index() == 0) commands.emplace_back(state::BootstrapAcl{token, 0, now});
+  commands.emplace_back(first);
+  commands.insert(commands.end(), removals.begin(), removals.end());
+  commands.emplace_back(state::AddMember{own, token, now});
 
-  state::State built;
+  state::State& built = foundation.restored;
   built.raise_level({core::server::known_level(0), NOMAD_VERSION});
-  for (const state::Command& command : foundation.commands)
+  for (const state::Command& command : commands)
     if (state::Applied applied = built.apply(built.log_index() + 1, command); !applied.error.empty())
       return std::unexpected(std::move(applied.error));
   Done done = machine.store(trust::credentials_of(built, own), first.trust.gossip_key, token.secret_id);
@@ -128,21 +129,24 @@ Done create_cluster(Call& call, Machine& machine, core::Duration certificate_ttl
 
 // Join tokens are left out, because they may have been used since.
 std::expected<Foundation, std::string> read_backup(Call& call, const std::string& path) {
-  auto bytes = read_file(call.io(), path);
-  if (!bytes) return std::unexpected(bytes.error());
-  core::server::OpenArchive opening(std::make_shared<const std::string>(std::move(*bytes)), random_uuid(), 1 << 20,
-                                    {call.io().now()});
-  opening.run();
-  const auto parts = opening.take();
-  if (!parts) return std::unexpected(parts.error());
+  const auto file = open_packed_file(call.io(), path);
+  if (!file) return std::unexpected(file.error());
   Foundation out;
+  out.restored.raise_level({core::server::known_level(0), NOMAD_VERSION});
   core::model::ClusterTrust& trusted = out.trust.trust;
-  for (const auto& part : *parts) {
-    for (const state::SnapshotEntry& entry :
-         core::base::get<state::RestoreSnapshot>(out.commands.emplace_back(*part)).entries) {
-      if (const auto* const row = core::base::get_if<state::ClusterTrustRecord>(&entry.record)) trusted = *row->trust;
-      if (const auto* const row = core::base::get_if<state::ClusterMemberRecord>(&entry.record))
-        out.trust.members.push_back(*row->member);
+  core::server::RestoreCommands source(*file, {random_uuid(), 1 << 20, {call.io().now()}, 0, 0});
+  while (!source.is_done()) {
+    source.run();
+    const auto parts = source.take();
+    if (!parts) return std::unexpected(parts.error());
+    for (const auto& part : *parts) {
+      if (auto applied = out.restored.apply(out.restored.log_index() + 1, *part); !applied.error.empty())
+        return std::unexpected(std::move(applied.error));
+      for (const state::SnapshotEntry& entry : core::base::get<state::RestoreSnapshot>(*part).entries) {
+        if (const auto* const row = core::base::get_if<state::ClusterTrustRecord>(&entry.record)) trusted = *row->trust;
+        if (const auto* const row = core::base::get_if<state::ClusterMemberRecord>(&entry.record))
+          out.trust.members.push_back(*row->member);
+      }
     }
   }
   if (trusted.authorities.empty() || trusted.authorities.back().key.empty())

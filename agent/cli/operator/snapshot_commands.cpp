@@ -50,7 +50,9 @@ std::string unreadable_snapshot(const std::string& path, const std::string& why)
   return fmt::format("Error reading snapshot file {}: {}", agent::cli::quoted(path), why);
 }
 
-std::expected<Opened, std::string> open_file(Call& call, const std::string& path) {
+enum class OwnState { load, only_verify };
+
+std::expected<Opened, std::string> open_file(Call& call, const std::string& path, OwnState own = OwnState::load) {
   const auto packed = open_packed_file(call.io(), path);
   if (!packed)
     return std::unexpected(fmt::format("Error opening snapshot file {}: {}", agent::cli::quoted(path), packed.error()));
@@ -61,6 +63,7 @@ std::expected<Opened, std::string> open_file(Call& call, const std::string& path
     if (!files) return std::unexpected(unreadable_snapshot(path, files.error()));
     return Opened{*packed, std::move(*files), {}};
   }
+  if (own == OwnState::only_verify) return Opened{*packed, {verified->meta(), {}}, {}};
   auto archive = verified->open();
   if (!archive) return std::unexpected(unreadable_snapshot(path, archive.error()));
   return Opened{*packed, {verified->meta(), {}}, std::move(*archive)};
@@ -187,6 +190,25 @@ std::expected<void, std::string> convert_download(Call& call, std::string& bytes
   return {};
 }
 
+/// Writes a snapshot as it arrives, and names the file once its checksums are verified.
+int download_snapshot(Call& call, const Query& query, const std::string& path) {
+  std::string error;
+  const auto written = fill_new_file(path, 0600, [&](const AppendToFile& append, const std::string& temporary) {
+    if (const auto got = call.api().stream(snapshot_path, query, append); !got)
+      error = "Error requesting a snapshot: " + got.error().text;
+    if (!error.empty() || !append("")) return false;
+    const auto packed = open_packed_file({}, temporary);
+    const auto verified = packed ? core::server::VerifiedArchive::verify(*packed) : std::unexpected(packed.error());
+    if (!verified) error = "Error verifying the downloaded snapshot: " + verified.error();
+    return error.empty();
+  });
+  if (!error.empty()) return call.fail(error);
+  if (!written)
+    return call.fail(fmt::format("Error writing snapshot file {}: {}", agent::cli::quoted(path), written.error()));
+  call.output("State file written to " + path);
+  return 0;
+}
+
 }  // namespace
 
 int snapshot_save(Call& call) {
@@ -210,7 +232,9 @@ int snapshot_save(Call& call) {
   if (file_exists(call.io(), path)) return call.usage("Destination file already exists: " + agent::cli::quoted(path));
   const auto keys = key_service_of(call, keyring_paths);
   if (!keys) return call.fail(keys.error());
-  auto bytes = call.api().bytes(snapshot_path, stale ? Query{{"stale", "true"}} : Query{});
+  const Query query = stale ? Query{{"stale", "true"}} : Query{};
+  if (!redact && format == "own" && !call.io().write_file) return download_snapshot(call, query, path);
+  auto bytes = call.api().bytes(snapshot_path, query);
   if (!bytes) return call.fail("Error requesting a snapshot: " + bytes.error().text);
   std::string notes;
   if (const auto converted = convert_download(call, *bytes, redact, format == "nomad", *keys, notes); !converted)
@@ -232,16 +256,15 @@ int snapshot_restore(Call& call) {
                  "jobs and variables are deleted.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <file>");
-  auto opened = open_file(call, call.args[0]);
+  auto opened = open_file(call, call.args[0], OwnState::only_verify);
   if (!opened) return call.fail(opened.error());
   auto keys = key_service_of(call, keyring_paths);
   if (!keys) return call.fail(keys.error());
   options.keys = std::move(*keys);
   if (opened->files.is_of_nomad) return import_nomad_archive(call, opened->files, options);
-  opened->archive = {};
-  auto bytes = opened->packed.read(0, opened->packed.size);
-  if (!bytes) return call.fail(unreadable_snapshot(call.args[0], bytes.error()));
-  auto done = call.api().put_bytes(snapshot_path, std::move(*bytes));
+  const core::server::PackedBytes& packed = opened->packed;
+  const auto done = call.io().read_file ? call.api().put_bytes(snapshot_path, packed.read(0, packed.size).value_or(""))
+                                        : call.api().upload(snapshot_path, packed.size, packed.read);
   if (!done) return call.fail("Error restoring the snapshot: " + done.error().text);
   call.output("Snapshot Restored");
   return 0;

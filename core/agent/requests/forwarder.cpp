@@ -24,7 +24,11 @@ wire::rpc::ApiForward forward_of(const ApiRequest& request, api::Waits waits) {
   wire::rpc::ApiForward out{request.request.method, request.request.target, request.request.headers,
                             request.request.body,   request.node_id,        request.hops + 1};
   if (request.request.body_follows) out.method = admit_method;
-  if (!request.request.forwarded && waits == api::Waits::for_its_reader) out.headers[paced_header] = "true";
+  if (request.offers_body_parts()) out.headers[world::body_parts_header] = std::to_string(out.hops);
+  const bool is_download =
+      waits == api::Waits::for_the_state && !request.caller.is_local() && !request.caller.is_another_agent();
+  if (is_download || (!request.request.forwarded && waits == api::Waits::for_its_reader))
+    out.headers[paced_header] = "true";
   return out;
 }
 
@@ -123,6 +127,10 @@ void Forwarder::answered(Turn& turn, RpcAnswer& answer) {
   Forwarded ended = take_back(turn, answer.call);
   if (is_answer) return relay(turn, ended, *reply);
   const auto* const failure = base::get_if<wire::rpc::Failure>(&answer.body);
+  if (ended.is_upload)
+    return replies_.fail(
+        turn, ended.request.caller, 500,
+        (failure != nullptr ? failure->message : "rpc error") + "; the request may or may not have been applied");
   // Responses to local callers are buffered, so such a caller has received nothing yet.
   if (ended.has_begun && !ended.request.caller.is_local())
     return replies_.cut(turn, ended.request.caller, failure != nullptr ? failure->message : "rpc error");
@@ -142,9 +150,11 @@ void Forwarder::relay(Turn& turn, Forwarded& forwarded, wire::rpc::ApiReply& par
     if (!part.more) replies_.answer(turn, caller, std::move(forwarded.gathered));
     return;
   }
+  if (forwarded.is_upload && !part.more) return replies_.answer(turn, caller, std::move(answer));
   if (!is_first) return replies_.stream(turn, caller, std::move(answer.body), part.more);
   if (forwarded.request.request.body_follows && answer.status == 405) answer = {100, {}, ""};  // see admit_method
-  forwarded.is_paced = answer.status == 101 || answer.headers.contains(paced_header);
+  forwarded.is_upload = answer.status == 100 && part.more;
+  forwarded.is_paced = forwarded.is_upload || answer.status == 101 || answer.headers.contains(paced_header);
   if (!caller.is_another_agent()) answer.headers.erase(paced_header);
   replies_.answer(turn, caller, std::move(answer), part.more);
 }

@@ -56,6 +56,7 @@ class Forwarder {
     bool is_sent = false;                   // false while the ping is pending
     bool has_begun = false;                 // part of the response has arrived
     bool is_paced = false;                  // whether the caller's messages must be relayed to the target
+    bool is_upload = false;                 // the body is being sent in parts, and the last reply is the response
     api::Answer gathered{};                 // the buffered response for a local caller
   };
 

@@ -48,6 +48,11 @@ struct ApiRequest {
 
   /// Whether the caller acknowledges each part of a streamed answer. Agents of release 0.1 do not.
   bool is_paced() const { return !request.forwarded || request.headers.contains(paced_header); }
+  /// Whether the caller offers its body in parts, and each agent on the way can relay them.
+  bool offers_body_parts() const {
+    const auto offer = request.headers.find(world::body_parts_header);
+    return request.body_follows && offer != request.headers.end() && offer->second == std::to_string(hops);
+  }
 };
 
 }  // namespace core::agent

@@ -1,4 +1,5 @@
 #include "core/agent/requests/server_requests.hpp"
+#include "core/base/base64.hpp"
 
 #include <memory>
 #include <utility>
@@ -68,20 +69,38 @@ void ServerRequests::on(Turn& turn, const Routed<api::TransferLeadership>& route
 
 void ServerRequests::on(Turn& turn, const Routed<api::SaveSnapshot>& routed) {
   const Caller& caller = routed.request.caller;
-  ask<server::SnapshotSaved>(turn, caller, replies_.calls_for(caller),
-                             {"the snapshot to be saved", longest_archive_call}, server::SnapshotRequested{},
-                             [reply = std::move(routed.what.answer)](server::SnapshotSaved& saved) {
-                               return reply(std::move(saved.archive));
-                             });
+  const bool is_paced =
+      caller.is_another_agent() ? routed.request.request.headers.contains(paced_header) : !caller.is_local();
+  server_.ask<server::SnapshotSaved>(
+      turn, replies_.calls_for(caller), {"the snapshot to be saved", longest_archive_call},
+      server::SnapshotRequested{.in_pieces = true},
+      [this, caller, is_paced, head = routed.what.answer("")](Turn& later, OrRefused<server::SnapshotSaved>& saved) {
+        if (!saved) return replies_.fail(later, caller, 500, saved.error().error);
+        api::Answer answer = head;
+        answer.headers["Digest"] = "sha-256=" + base::to_base64(saved->pieces->sha256);
+        if (is_paced && saved->pieces->bytes.size() > first_archive_part_bytes)
+          return archives_.send(later, caller, std::move(answer), saved->pieces);
+        answer.body = saved->pieces->bytes.whole();
+        replies_.answer(later, caller, std::move(answer));
+      });
 }
 
 void ServerRequests::on(Turn& turn, const Routed<api::RestoreArchive>& routed) {
-  ask<server::Committed>(
-      turn, routed.request.caller, calls_, parts::Wait::without_limit("the snapshot to be restored"),
-      server::RestoreRequested{{}, std::make_shared<const std::string>(std::move(routed.what.archive))},
-      [](const server::Committed& done) {
-        return api::Answer{200, {{"X-Nomad-Index", std::to_string(done.index)}}, ""};
-      });
+  const Caller& caller = routed.request.caller;
+  if (routed.request.offers_body_parts()) return archives_.receive(turn, caller);
+  if (routed.request.request.body_follows) return replies_.answer(turn, caller, {100, {}, ""});
+  restore(turn, caller, {.archive = std::make_shared<const std::string>(std::move(routed.what.archive))});
+}
+
+void ServerRequests::on(Turn& turn, const CallerSent& sent) {
+  if (auto archive = archives_.take(turn, sent)) restore(turn, sent.caller, {.pieces = std::move(archive)});
+}
+
+void ServerRequests::restore(Turn& turn, const Caller& caller, server::RestoreRequested request) {
+  ask<server::Committed>(turn, caller, calls_, parts::Wait::without_limit("the snapshot to be restored"),
+                         std::move(request), [](const server::Committed& done) {
+                           return api::Answer{200, {{"X-Nomad-Index", std::to_string(done.index)}}, ""};
+                         });
 }
 
 }  // namespace core::agent

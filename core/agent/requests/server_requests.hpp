@@ -7,6 +7,7 @@
 #include <functional>
 #include <string>
 
+#include "core/agent/requests/archive_transfers.hpp"
 #include "core/agent/requests/replies.hpp"
 
 namespace core::agent {
@@ -18,7 +19,7 @@ class ServerRequests {
 
   using Hooks = parts::Hooks<Routed<api::ForceLeave>, Routed<api::SetSchedulers>, Routed<api::GossipKeys>,
                              Routed<api::RemovePeer>, Routed<api::TransferLeadership>, Routed<api::SaveSnapshot>,
-                             Routed<api::RestoreArchive>>;
+                             Routed<api::RestoreArchive>, CallerSent, CallersLeft, parts::Timer>;
   void on(Turn& turn, const Routed<api::ForceLeave>& routed);
   void on(Turn& turn, const Routed<api::SetSchedulers>& routed);
   void on(Turn& turn, const Routed<api::GossipKeys>& routed);
@@ -26,15 +27,21 @@ class ServerRequests {
   void on(Turn& turn, const Routed<api::TransferLeadership>& routed);
   void on(Turn& turn, const Routed<api::SaveSnapshot>& routed);
   void on(Turn& turn, const Routed<api::RestoreArchive>& routed);
+  void on(Turn& turn, const CallerSent& sent);
+  void on(Turn& /*turn*/, const CallersLeft& left) { archives_.forget(left); }
+  void wake(Turn& turn) { archives_.wake(turn); }
+  Instant deadline() const { return archives_.deadline(); }
 
  private:
   /// Sends the request to the server, and replies to the caller with `reply(answer)` or the error.
   template <class Answer, class Question, class Reply>
   void ask(Turn& turn, const Caller& caller, Calls::Owner& owner, parts::Wait wait, Question question, Reply reply);
+  void restore(Turn& turn, const Caller& caller, server::RestoreRequested request);
 
   Calls::Owner calls_;
   ServerHalf& server_;
   Replies& replies_;
+  ArchiveTransfers archives_{replies_};
 };
 
 }  // namespace core::agent

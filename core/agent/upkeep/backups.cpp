@@ -7,6 +7,7 @@
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
 #include "core/server/archive/archive.hpp"
+#include "core/server/archive/archive_bytes.hpp"
 #include "core/server/consensus/snapshots.hpp"
 #include "core/server/world_effects.hpp"
 
@@ -25,9 +26,8 @@ class VerifyBackup final : public world::Work {
   explicit VerifyBackup(std::string bytes) : bytes_(std::move(bytes)) {}
   void run() override {
     const auto archive = server::open_archive(bytes_);
-    const auto read =
-        archive ? server::for_each_record(archive->snapshot, [](const auto&, std::size_t) { return std::string(); })
-                : std::unexpected(archive.error());
+    std::string().swap(bytes_);
+    const auto read = archive ? server::verify_snapshot(archive->snapshot) : std::unexpected(archive.error());
     if (!read) error_ = read.error();
   }
   const std::string& error() const { return error_; }
@@ -81,10 +81,10 @@ void Backups::read_list(Turn& turn) {
 void Backups::save(Turn& turn) {
   archive_trust_index_ = trust_index();
   server_.ask<server::SnapshotSaved>(
-      turn, calls_, parts::Wait::without_limit("a backup"), server::SnapshotRequested{},
+      turn, calls_, parts::Wait::without_limit("a backup"), server::SnapshotRequested{.in_pieces = true},
       [this](Turn& later, OrRefused<server::SnapshotSaved>& saved) {
         if (!saved) return fail(later, saved.error().error);
-        archive_ = std::move(saved->archive);
+        archive_ = std::move(saved->pieces);
         write(later,
               {world::MakeDirectory{new_backup_folder}, world::MakeDirectory{backup_list_folder},
                world::SyncDirectory{""}, world::Remove{new_backup_file}},
@@ -93,15 +93,15 @@ void Backups::save(Turn& turn) {
 }
 
 void Backups::write_from(Turn& turn, std::size_t offset) {
-  if (offset >= archive_.size()) return verify(turn);
+  if (offset >= archive_->bytes.size()) return verify(turn);
   write(turn,
-        {world::WriteAt{new_backup_file, offset, archive_.substr(offset, backup_write_bytes)},
+        {world::WriteAt{new_backup_file, offset, archive_->bytes.read(offset, backup_write_bytes)},
          world::Sync{new_backup_file}},
         [this, offset](Turn& later) { write_from(later, offset + backup_write_bytes); });
 }
 
 void Backups::verify(Turn& turn) {
-  std::string().swap(archive_);
+  archive_.reset();
   ask(turn, calls_, world::ReadDirectory{{}, new_backup_folder}, no_limit,
       [this](Turn& later, world::DirectoryRead& read) {
         if (!read.error.empty()) return fail(later, read.error);
@@ -148,7 +148,7 @@ void Backups::write(Turn& turn, std::vector<world::DiskOp> ops, std::function<vo
 
 void Backups::fail(Turn& turn, const std::string& error) {
   constexpr std::size_t max_reason_bytes = 60;  // all gossip tags share 512
-  std::string().swap(archive_);
+  archive_.reset();
   turn.log(world::LogLevel::error, "agent", "failed to save a backup", {{"error", error}});
   report(turn, error.substr(error.contains(": ") ? error.rfind(": ") + 2 : 0, max_reason_bytes));
   look_at_ = turn.now.instant + std::min<Duration>(config_.backups->interval, 5min);

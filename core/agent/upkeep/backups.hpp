@@ -4,6 +4,7 @@
 // Invariant: a file gets its name only after it was synced, read back and decoded. Old files are deleted after that.
 #pragma once
 
+#include <memory>
 #include "core/agent/halves/server_half.hpp"
 
 namespace core::agent {
@@ -44,7 +45,7 @@ class Backups {
   Calls::Owner calls_;  // has a call open exactly while a backup is being made
   ServerHalf& server_;
   std::optional<BackupList> list_;  // empty until it was read
-  std::string archive_;
+  std::shared_ptr<const server::SavedArchive> archive_;
   std::uint64_t archive_trust_index_ = 0;
   std::string overdue_;  // the reason that was last gossiped
   Instant began_at_;

@@ -75,7 +75,8 @@ Outcome snapshot_save(Call& call) {
 }
 
 Outcome snapshot_restore(Call& call) {
-  if (call.request.body.empty()) return failure(400, "the request body is empty, expected a snapshot archive");
+  if (call.request.body.empty() && !call.request.body_follows)
+    return failure(400, "the request body is empty, expected a snapshot archive");
   return RestoreArchive{call.request.body};
 }
 

@@ -6,6 +6,7 @@
 //   SHA256SUMS   of the two, as `sha256sum -c` reads them
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <expected>
 #include <memory>
@@ -20,7 +21,11 @@
 
 namespace core::server {
 
-inline constexpr std::size_t max_archive_bytes = std::size_t{1} << 30;  // unpacked
+inline constexpr std::size_t max_archive_bytes = std::size_t{64} << 30;  // unpacked; tar's header holds no larger size
+/// Bounds the work and memory that a small file can cause.
+constexpr std::uint64_t max_unpacked_bytes(std::uint64_t packed) {
+  return std::clamp<std::uint64_t>(100 * packed, 1 << 30, max_archive_bytes);
+}
 
 struct ArchiveMeta {
   std::int64_t version = 1;  // of the archive

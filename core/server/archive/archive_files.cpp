@@ -1,22 +1,19 @@
 #include "core/server/archive/archive_files.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <map>
 #include <memory>
 #include <optional>
 #include <utility>
 
-#include <openssl/evp.h>
-
 #include <fmt/format.h>
-#include <boost/json/serialize.hpp>
 
 #include "core/base/check.hpp"
 #include "core/base/text.hpp"
 #include "core/crypto/seal.hpp"
 #include "core/describe/loose_json.hpp"
+#include "core/server/archive/archive_writer.hpp"
 #include "core/server/archive/tar.hpp"
 #include "core/storage/snapshots.hpp"
 
@@ -62,22 +59,18 @@ using Files = std::map<std::string, SeenFile, std::less<>>;
 
 SeenFile scan_file(GzipReader& in, std::uint64_t size, std::size_t bytes_to_keep) {
   SeenFile out{.offset = in.offset(), .size = 0, .sha256 = {}, .bytes = {}};
-  const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> hash(EVP_MD_CTX_new(), &EVP_MD_CTX_free);
-  check(hash != nullptr && EVP_DigestInit_ex(hash.get(), EVP_sha256(), nullptr) == 1, "SHA-256 is available");
+  Sha256Stream hash;
   for (auto piece = in.read_some(size); !piece.empty(); piece = in.read_some(size - out.size)) {
-    EVP_DigestUpdate(hash.get(), piece.data(), piece.size());
+    hash.add(piece);
     out.bytes += piece.substr(0, bytes_to_keep - out.bytes.size());
     out.size += piece.size();
   }
-  std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
-  unsigned int length = 0;
-  EVP_DigestFinal_ex(hash.get(), digest.data(), &length);
-  out.sha256 = base::hex_of_bytes({reinterpret_cast<const char*>(digest.data()), length});
+  out.sha256 = base::hex_of_bytes(hash.finish());
   return out;
 }
 
 // Checks the size in each header before unpacking the file.
-std::expected<Files, std::string> scan_tar(GzipReader& in) {
+std::expected<Files, std::string> scan_tar(GzipReader& in, std::uint64_t limit) {
   Files out;
   for (std::size_t entries = 0;; ++entries) {
     const std::uint64_t at = in.offset();
@@ -87,7 +80,7 @@ std::expected<Files, std::string> scan_tar(GzipReader& in) {
     const auto size = octal(header.substr(124, 12));
     if (!size || octal(header.substr(148, 8)) != tar_header_sum(header))
       return std::unexpected(fmt::format("invalid tar header at offset {} of the unpacked archive", at));
-    if (in.offset() + *size > max_archive_bytes) return std::unexpected(archive_too_large(max_archive_bytes));
+    if (in.offset() + *size > limit) return std::unexpected(archive_too_large(limit));
     if (entries == max_tar_entries)
       return std::unexpected(fmt::format("the archive contains more than {} files, expected three", max_tar_entries));
     const std::string name = header.substr(0, std::min<std::size_t>(header.find('\0'), 100));
@@ -111,8 +104,8 @@ std::expected<Files, std::string> files_in(const PackedBytes& packed) {
     return std::unexpected(
         fmt::format("not a snapshot archive: it begins with {}, expected a gzip file (1f8b)", beginning(*first)));
   if (packed.size > max_archive_bytes) return std::unexpected(archive_too_large(max_archive_bytes));
-  GzipReader in(packed, max_archive_bytes);
-  auto files = scan_tar(in);
+  GzipReader in(packed, max_unpacked_bytes(packed.size));
+  auto files = scan_tar(in, max_unpacked_bytes(packed.size));
   if (files) in.skip(max_archive_bytes + 1);  // read to the end to verify the gzip checksum
   if (!in.error().empty()) return std::unexpected(in.error());
   return files;
@@ -195,24 +188,8 @@ std::string sha256(std::string_view bytes) { return crypto::sha256(bytes); }
 
 std::expected<std::string, std::string> pack_files(std::uint64_t index, std::uint64_t term, std::string state,
                                                    const json::object& more, WallTime made, std::size_t most) {
-  const std::int64_t milliseconds = made.is_set() ? made.unix_ns / 1'000'000 : 0;
-  json::object meta{{"Version", archive_version},
-                    {"ID", fmt::format("{}-{}-{}", term, index, milliseconds)},
-                    {"Index", index},
-                    {"Term", term},
-                    {"Size", state.size()}};
-  for (const auto& member : more) meta[member.key()] = member.value();
-  const std::string meta_text = json::serialize(meta) + "\n";
-  const std::string sums = fmt::format("{}  {}\n{}  {}\n", base::hex_of_bytes(sha256(meta_text)), meta_name,
-                                       base::hex_of_bytes(sha256(state)), state_name);
-  std::vector<TarFile> files;
-  files.push_back({std::string(meta_name), meta_text});
-  files.push_back({std::string(state_name), std::move(state)});
-  files.push_back({std::string(sums_name), sums});
-  const std::string tar = make_tar(files, made);
-  // Do not create an archive that is too large to restore.
-  if (tar.size() > most) return std::unexpected(too_large_to_save(tar.size(), most));
-  return gzipped(tar);
+  return in_one_piece(
+      write_archive({index, term, {std::make_shared<const std::string>(std::move(state))}, more}, made, most));
 }
 
 std::string too_large_to_save(std::uint64_t bytes, std::size_t most) {

@@ -1,4 +1,6 @@
 #include "core/server/archive/restoring.hpp"
+#include "core/server/archive/archive_bytes.hpp"
+#include "core/server/archive/restore_commands.hpp"
 
 #include <utility>
 
@@ -24,22 +26,33 @@ void Restoring::end(const wire::rpc::Failure& why, Effects& effects) {
 
 void Restoring::restore(Now now, const RestoreRequested& request, Effects& effects) {
   if (running_) return effects.outputs.push_back(Refused{request.tag, "another snapshot is being restored"});
-  const world::ComputeToken token = leader_.next_computation();
-  auto work = std::make_shared<OpenArchive>(request.archive, leader_.rng().uuid(),
-                                            leader_.config().snapshot_chunk_bytes, now.wall, leader_.config().level);
-  running_ = Running{.tag = request.tag, .token = token, .work = work};
-  effects.world.push_back(world::Compute{token, "open a snapshot to restore", std::move(work)});
+  PackedBytes archive(request.pieces ? request.pieces->size() : request.archive->size(), [request](std::uint64_t offset,
+                                                                                                   std::size_t length) {
+    return request.pieces ? request.pieces->read(offset, length) : request.archive->substr(offset, length);
+  });
+  log(effects, world::LogLevel::info, "nomad", "restoring a snapshot", {{"bytes", std::to_string(archive.size)}});
+  RestoreCommands::Options options{leader_.rng().uuid(), leader_.config().snapshot_chunk_bytes, now.wall,
+                                   leader_.config().level};
+  if (leader_.knows(level_of_staged_restores)) options.current_index = leader_.state().index();
+  running_ = Running{request.tag, std::make_shared<RestoreCommands>(std::move(archive), std::move(options))};
+  decode_more(effects);
+}
+
+void Restoring::decode_more(Effects& effects) {
+  running_->token = leader_.next_computation();
+  effects.world.push_back(world::Compute{*running_->token, "open a snapshot to restore", running_->source});
 }
 
 bool Restoring::computed(Now now, world::ComputeToken token, Effects& effects) {
-  if (!running_ || running_->token != token || !running_->work) return false;
-  auto commands = std::exchange(running_->work, nullptr)->take();
+  if (!running_ || running_->token != token) return false;
+  running_->token.reset();
+  auto commands = running_->source->take();
   if (!commands) {
     effects.outputs.push_back(Refused{running_->tag, "cannot restore this snapshot: " + commands.error(), true});
     running_.reset();
     return true;
   }
-  log(effects, world::LogLevel::info, "nomad", "restoring a snapshot", {{"parts", std::to_string(commands->size())}});
+  running_->next = 0;
   running_->commands = std::move(*commands);
   propose_next(now, effects);
   return true;
@@ -58,6 +71,7 @@ void Restoring::settled(Now now, const Outcome& outcome, Effects& effects) {
     return drop_parts(now, effects);
   }
   if (running_->next < running_->commands.size()) return propose_next(now, effects);
+  if (!running_->source->is_done()) return decode_more(effects);
   log(effects, world::LogLevel::info, "nomad", "restored a snapshot", {{"index", std::to_string(outcome.index)}});
   effects.outputs.push_back(Committed{std::exchange(running_, std::nullopt)->tag, outcome.index, {}});
 }
@@ -68,7 +82,7 @@ void Restoring::drop_parts(Now now, Effects& effects) {
 }
 
 bool Restoring::closes() const {
-  return running_ && !running_->commands.empty() && running_->next == running_->commands.size();
+  return running_ && !running_->token && running_->source->is_done() && running_->next == running_->commands.size();
 }
 
 }  // namespace core::server

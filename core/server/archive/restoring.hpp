@@ -15,6 +15,8 @@
 
 namespace core::server {
 
+class RestoreCommands;
+
 class Restoring : public Duty {
  public:
   explicit Restoring(Leader& leader) : leader_(leader) {}
@@ -35,12 +37,13 @@ class Restoring : public Duty {
  private:
   struct Running {
     Tag tag;
-    world::ComputeToken token;
-    std::shared_ptr<OpenArchive> work;  // null once the archive has been opened
-    OpenArchive::Commands commands{};
-    std::size_t next = 0;  // the next part to propose
+    std::shared_ptr<RestoreCommands> source;
+    std::optional<world::ComputeToken> token{};  // set while `source` runs
+    OpenArchive::Commands commands{};            // of its last run
+    std::size_t next = 0;                        // the next part to propose
   };
 
+  void decode_more(Effects& effects);
   void propose_next(Now now, Effects& effects);
   void settled(Now now, const Outcome& outcome, Effects& effects);
 

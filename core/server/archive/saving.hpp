@@ -21,7 +21,7 @@ class Saving {
 
   Calls::Owner calls_;
   const Replica& replica_;
-  std::vector<Tag> waiting_;  // the requests that the next snapshot will answer
+  std::vector<SnapshotRequested> waiting_;  // the requests that the next snapshot will answer
 };
 
 }  // namespace core::server

@@ -1,7 +1,5 @@
 #include "core/server/archive/tar.hpp"
 
-#include <zlib.h>
-
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
@@ -9,7 +7,6 @@
 namespace core::server {
 namespace {
 
-constexpr int with_gzip_header = 15 + 16;
 constexpr std::size_t name_bytes = 100;
 
 void put_octal(std::string& header, std::size_t at, std::size_t length, std::uint64_t value) {
@@ -38,40 +35,33 @@ std::uint64_t tar_header_sum(std::string_view header) {
   return sum;
 }
 
-std::string make_tar(const std::vector<TarFile>& files, WallTime made) {
-  std::string out;
-  for (const TarFile& file : files) {
-    std::string header(tar_block, '\0');
-    put_name(header, file.name);
-    put_octal(header, 100, 8, 0600);
-    put_octal(header, 108, 8, 0);
-    put_octal(header, 116, 8, 0);
-    put_octal(header, 124, 12, file.bytes.size());
-    put_octal(header, 136, 12, made.is_set() ? static_cast<std::uint64_t>(made.unix_ns / 1'000'000'000) : 0);
-    header[156] = '0';
-    header.replace(257, 8, std::string_view("ustar\00000", 8));
-    put_octal(header, 148, 7, tar_header_sum(header));
-    header[155] = ' ';
-    out += header;
-    out += file.bytes;
-    out.resize((out.size() + tar_block - 1) / tar_block * tar_block, '\0');
-  }
-  out.append(2 * tar_block, '\0');
+std::string tar_header(std::string_view name, std::uint64_t size, WallTime made) {
+  std::string header(tar_block, '\0');
+  put_name(header, name);
+  put_octal(header, 100, 8, 0600);
+  put_octal(header, 108, 8, 0);
+  put_octal(header, 116, 8, 0);
+  put_octal(header, 124, 12, size);
+  put_octal(header, 136, 12, made.is_set() ? static_cast<std::uint64_t>(made.unix_ns / 1'000'000'000) : 0);
+  header[156] = '0';
+  header.replace(257, 8, std::string_view("ustar\00000", 8));
+  put_octal(header, 148, 7, tar_header_sum(header));
+  header[155] = ' ';
+  return header;
+}
+
+std::string tar_padding(std::uint64_t size) {
+  std::string out((tar_block - size % tar_block) % tar_block, '\0');
   return out;
 }
 
-std::string gzipped(std::string_view plain) {
-  z_stream stream{};
-  check(deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, with_gzip_header, 8, Z_DEFAULT_STRATEGY) == Z_OK,
-        "zlib initializes");
-  std::string out(deflateBound(&stream, plain.size()), '\0');
-  stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(plain.data()));
-  stream.avail_in = static_cast<uInt>(plain.size());
-  stream.next_out = reinterpret_cast<Bytef*>(out.data());
-  stream.avail_out = static_cast<uInt>(out.size());
-  check(deflate(&stream, Z_FINISH) == Z_STREAM_END, "the output fits the size that zlib estimated");
-  out.resize(stream.total_out);
-  deflateEnd(&stream);
+std::string make_tar(const std::vector<TarFile>& files, WallTime made) {
+  std::string out;
+  for (const TarFile& file : files)
+    out.append(tar_header(file.name, file.bytes.size(), made))
+        .append(file.bytes)
+        .append(tar_padding(file.bytes.size()));
+  out.append(2 * tar_block, '\0');
   return out;
 }
 

@@ -18,6 +18,9 @@ struct TarFile {
   std::string bytes;
 };
 
+/// A file is its header, its bytes and their padding. It must be smaller than 64 GiB.
+std::string tar_header(std::string_view name, std::uint64_t size, WallTime made);
+std::string tar_padding(std::uint64_t size);
 std::string make_tar(const std::vector<TarFile>& files, WallTime made);
 /// Returns the header checksum, counting the checksum field as spaces.
 std::uint64_t tar_header_sum(std::string_view header);

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/server/consensus/function_work.hpp"
 #include "core/server/consensus/refusals.hpp"
 #include "core/server/consensus/repeated_dispatch.hpp"
 #include "core/server/world_effects.hpp"
@@ -31,6 +32,12 @@ std::string without_places(const std::string& path) {
     if (c == ']') inside = false;
   }
   return out;
+}
+
+// Freeing a million rows takes seconds. A worker gets the last copy of a large state that is about to be replaced.
+void free_elsewhere(const state::State& state, const Consensus::Tokens& tokens, world::Effects& effects) {
+  if (state.is_large())
+    effects.push_back(world::Compute{tokens.compute(), "free a replaced state", work_of([state] {})});
 }
 
 // Of the log and of the snapshots: a server without it takes a new id.
@@ -409,6 +416,7 @@ void Consensus::carry(raft::Effect& effect, std::vector<Output>& out, world::Eff
         } else if constexpr (std::same_as<T, raft::SnapshotReceived>) {
           snapshots_.received(std::move(what.snapshot));
         } else if constexpr (std::same_as<T, raft::SnapshotInstalled>) {
+          free_elsewhere(state_, tokens_, effects);
           state_ = snapshots_.installed(what.meta);
           state_.attach(unwrapped_keys_);
           origin_ = unknown_origin;
@@ -483,6 +491,9 @@ void Consensus::apply(const raft::Entry& entry, std::vector<Output>& out, world:
           if (const auto* write = base::get_if<state::ChangeVariable>(done->command.get());
               write != nullptr && state::Variables::key(write->variable) == state::Variables::key(change->variable))
             done->earlier = std::make_shared<const state::State>(state_);
+    if (const auto* part = base::get_if<state::RestoreSnapshot>(read->command.get());
+        part != nullptr && (part->last || part->part == 0))
+      free_elsewhere(state_, tokens_, effects);
     events_.before(*read->command, state_);
     state::Applied result = known != nullptr ? known->apply(state_, origin_, entry.index.value, read->command)
                                              : state_.apply(entry.index.value, *read->command);

@@ -147,7 +147,8 @@ std::expected<void, std::string> RecordReader::read_record(std::string_view byte
   ++records_;
   plain_bytes_ += length_bytes + bytes.size();
   auto entry = wire::protobuf::decode<state::SnapshotEntry>(bytes, record_limits);
-  if (auto* const row = entry ? base::get_if<state::AllocRecord>(&entry->record) : nullptr) complete(*row);
+  if (auto* const row = entry && completes_ ? base::get_if<state::AllocRecord>(&entry->record) : nullptr)
+    complete(*row);
   const std::string error = entry ? visit_(std::move(*entry), bytes.size()) : entry.error().text();
   if (!error.empty()) return std::unexpected(fmt::format("record {}: {}", records_, error));
   return {};
@@ -165,6 +166,18 @@ std::expected<void, std::string> RecordReader::read_block(std::string_view bytes
 
 std::unexpected<std::string> RecordReader::truncated() const {
   return std::unexpected(fmt::format("record {} is truncated", records_ + 1));
+}
+
+std::expected<void, std::string> RecordReader::add_segment(std::string_view frames) {
+  completes_ = false;
+  return read_frames(frames, false);
+}
+
+std::size_t whole_frames_in(std::string_view bytes, std::size_t enough) {
+  std::size_t at = 0;
+  while (at < enough && bytes.size() - at >= length_bytes && frame_size(bytes.substr(at)) <= bytes.size() - at)
+    at += frame_size(bytes.substr(at));
+  return at;
 }
 
 }  // namespace core::server

@@ -68,11 +68,14 @@ class RecordReader {
   /// The size of the frames so far, without compression.
   std::uint64_t plain_bytes() const { return plain_bytes_; }
 
+  /// Reads whole frames from any place in a stream. Each allocation must then pass complete() of one reader, in order.
+  std::expected<void, std::string> add_segment(std::string_view frames);
+  void complete(state::AllocRecord& record);
+
  private:
   /// Removes all whole frames from the front of `bytes`.
   std::expected<void, std::string> read_frames(std::string_view& bytes, bool is_in_block);
   std::expected<void, std::string> read_record(std::string_view bytes);
-  void complete(state::AllocRecord& record);
   std::expected<void, std::string> read_block(std::string_view bytes);
   std::unexpected<std::string> truncated() const;
 
@@ -80,9 +83,13 @@ class RecordReader {
   Visit visit_;
   std::string open_;                          // the start of a frame
   model::AllocatedResources last_resources_;  // only those of the tasks
+  bool completes_ = true;
   std::uint64_t chunks_ = 0;
   std::uint64_t records_ = 0;
   std::uint64_t plain_bytes_ = 0;
 };
+
+/// Returns the size of the whole frames at the front of `bytes`, but stops at the first that reaches `enough`.
+std::size_t whole_frames_in(std::string_view bytes, std::size_t enough);
 
 }  // namespace core::server

@@ -38,11 +38,12 @@ std::expected<state::State, std::string> finished(state::Restore& restore, raft:
 }
 
 std::expected<state::State, std::string> restored_from(const raft::Snapshot& snapshot, std::uint32_t known,
-                                                       std::uint64_t& plain_bytes) {
+                                                       std::uint64_t& plain_bytes,
+                                                       state::Restore::Keeps keeps = state::Restore::Keeps::all) {
   // Before anything else is read: a newer release may have written what this one would take for damage, or pass over.
   if (const state::SnapshotLevel level = level_of(snapshot); level.level > known_level(known))
     return std::unexpected(level_needed(level, known_level(known)));
-  state::Restore restore;
+  state::Restore restore(keeps);
   RecordReader reader(snapshot.meta.index, adding_to(restore));
   if (const auto read = read_all(snapshot, reader); !read) return std::unexpected(read.error());
   plain_bytes = reader.plain_bytes();
@@ -183,6 +184,13 @@ void OpenSnapshot::run() {
 std::expected<state::State, std::string> open_snapshot(const raft::Snapshot& snapshot, std::uint32_t known) {
   std::uint64_t plain_bytes = 0;
   return restored_from(snapshot, known, plain_bytes);
+}
+
+std::expected<VerifiedSnapshot, std::string> verify_snapshot(const raft::Snapshot& snapshot, std::uint32_t known) {
+  std::uint64_t plain_bytes = 0;
+  const auto state = restored_from(snapshot, known, plain_bytes, state::Restore::Keeps::only_the_hash);
+  if (!state) return std::unexpected(state.error());
+  return VerifiedSnapshot{state->index(), plain_bytes};
 }
 
 }  // namespace core::server

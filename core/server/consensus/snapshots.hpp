@@ -73,6 +73,13 @@ state::SnapshotLevel level_of(const raft::Snapshot& snapshot);
 /// record cannot be, and the snapshot is to be thrown away; or that a newer release is needed.
 std::expected<state::State, std::string> open_snapshot(const raft::Snapshot& snapshot, std::uint32_t known = 0);
 
+struct VerifiedSnapshot {
+  std::uint64_t index = 0;  // of its state
+  std::uint64_t plain_bytes = 0;
+};
+/// Decodes every record as open_snapshot() does, but keeps none.
+std::expected<VerifiedSnapshot, std::string> verify_snapshot(const raft::Snapshot& snapshot, std::uint32_t known = 0);
+
 class OpenSnapshot final : public world::Work {
  public:
   explicit OpenSnapshot(raft::SnapshotRef snapshot, std::uint32_t known = 0)

@@ -16,23 +16,29 @@ constexpr std::size_t replayed_share = 16;
 
 std::expected<Snapshotting::Recovered, std::string> Snapshotting::recover(Instant now,
                                                                           const world::DirectoryRead& read) {
-  auto found = store_.recover(read);
+  Loaded loaded = config_.loaded ? std::move(*config_.loaded) : Loaded{store_};
+  store_ = std::move(loaded.store);
+  auto found = config_.loaded ? std::move(loaded.found) : store_.recover(read);
   if (!found) return std::unexpected(found.error());
   Recovered out;
   out.notes = std::move(found->notes);
   wait_again(now);
   if (!found->snapshot) return out;
   const raft::SnapshotMeta& meta = found->snapshot->meta;
-  OpenSnapshot work(found->snapshot, config_.level);
-  work.run();
-  auto state = work.take();
-  if (!state)
-    return std::unexpected("the snapshot at index " + std::to_string(meta.index.value) +
-                           " cannot be restored: " + state.error());
-  stats_.restored.add(Duration{});
-  out.state = std::move(*state);
+  if (!loaded.state) {
+    OpenSnapshot work(found->snapshot, config_.level);
+    work.run();
+    auto state = work.take();
+    if (!state)
+      return std::unexpected("the snapshot at index " + std::to_string(meta.index.value) +
+                             " cannot be restored: " + state.error());
+    loaded.state = std::move(*state);
+    loaded.plain_bytes = work.plain_bytes();
+  }
+  stats_.restored.add(loaded.took);
+  out.state = std::move(*loaded.state);
   out.meta = meta;
-  last_bytes_ = work.plain_bytes();
+  last_bytes_ = loaded.plain_bytes;
   on_disk_ = begun_at_ = applied_ = meta.index;
   stats_.last_index = meta.index.value;
   stats_.last_term = meta.term.value;

@@ -26,6 +26,18 @@ namespace core::server {
 
 class Snapshotting {
  public:
+  /// What recover() would otherwise read and decode on the caller's thread.
+  struct Loaded {
+    storage::SnapshotStore store;
+    std::expected<storage::SnapshotStore::Recovered, std::string> found{};
+    std::optional<state::State> state{};
+    std::uint64_t plain_bytes = 0;
+    Duration took{};
+  };
+  static storage::SnapshotStore store_in(std::string directory, std::size_t chunk_bytes) {
+    return storage::SnapshotStore({.directory = std::move(directory), .batch_bytes = chunks_in_a_batch * chunk_bytes});
+  }
+
   struct Config {
     std::string directory;
     std::uint64_t threshold = 8192;       // entries applied since the last one
@@ -37,6 +49,7 @@ class Snapshotting {
     // Nor is it when writes pause for this long, after at least this much and a sixteenth of the last snapshot.
     Duration pause = 5s;
     std::size_t min_bytes_before_pause = 4 << 20;
+    std::shared_ptr<Loaded> loaded{};  // recover() empties it
   };
 
   /// Raft may let the log before it go.
@@ -60,9 +73,7 @@ class Snapshotting {
   using Output = std::variant<Taken, Built, Received, Failed>;
 
   Snapshotting(Config config, Rng rng)
-      : config_(std::move(config)),
-        rng_(rng),
-        store_({.directory = config_.directory, .batch_bytes = chunks_in_a_batch * config_.chunk_bytes}) {}
+      : config_(std::move(config)), rng_(rng), store_(store_in(config_.directory, config_.chunk_bytes)) {}
 
   struct Recovered {
     std::optional<raft::SnapshotMeta> meta;

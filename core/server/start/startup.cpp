@@ -7,6 +7,8 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/string.hpp>
 
+#include "core/server/consensus/entries.hpp"
+#include "core/server/start/snapshot_loader.hpp"
 #include "core/storage/frame.hpp"
 #include "core/storage/snapshots.hpp"
 #include "core/storage/wal.hpp"
@@ -201,7 +203,7 @@ void Startup::sync_what_was_read(Turn& turn) {
   if (!peers) return cannot_start(turn, peers.error());
   batch.ops.insert(batch.ops.end(), peers->begin(), peers->end());
   batch.token = {open_call<world::DiskBatchDone>(calls_, [this](Turn& later, const world::DiskBatchDone& done) {
-    done.error.empty() ? finish(later) : cannot_start(later, done.error);
+    done.error.empty() ? load_snapshot(later) : cannot_start(later, done.error);
   })};
   turn.out.emplace_back(std::move(batch));
 }
@@ -229,6 +231,33 @@ std::vector<world::DiskOp> Startup::settle_identity(Turn& turn) {
   return ops;
 }
 
+// Consensus::recover opens a small snapshot itself, and reports any that cannot be opened.
+void Startup::load_snapshot(Turn& turn) {
+  found_.loaded = std::make_shared<Snapshotting::Loaded>(
+      Snapshotting::Loaded{Snapshotting::store_in(snapshot_directory(config_), config_.snapshot_chunk_bytes)});
+  const auto& found = found_.loaded->found = found_.loaded->store.recover(std::exchange(found_.snapshots, {}));
+  if (!found || !found->snapshot || found->snapshot->bytes() < 2 * SnapshotLoader::default_segment_bytes ||
+      level_of(*found->snapshot).level > known_level(config_.level))
+    return finish(turn);
+  go_on_loading(turn, std::make_shared<SnapshotLoader>(found->snapshot), turn.now.instant);
+}
+
+void Startup::go_on_loading(Turn& turn, const std::shared_ptr<SnapshotLoader>& loader, Instant since) {
+  while (const auto work = loader->next()) {
+    const auto then = [this, loader, work, since](Turn& later, const world::Computed&) {
+      loader->finished(*work);
+      go_on_loading(later, loader, since);
+    };
+    turn.out.emplace_back(
+        world::Compute{{open_call<world::Computed>(calls_, then)}, "load a snapshot", work, world::Pool::startup});
+  }
+  if (!loader->is_done()) return;
+  found_.loaded->state = loader->take();
+  found_.loaded->plain_bytes = loader->plain_bytes();
+  found_.loaded->took = turn.now.instant - since;
+  finish(turn);
+}
+
 void Startup::finish(Turn& turn) {
   replica_.open({.self = id_,
                  .address = config_.rpc_advertise.text(),
@@ -246,7 +275,8 @@ void Startup::finish(Turn& turn) {
                                .threshold = config_.snapshot_threshold,
                                .interval = config_.snapshot_interval,
                                .chunk_bytes = config_.snapshot_chunk_bytes,
-                               .level = config_.level},
+                               .level = config_.level,
+                               .loaded = found_.loaded},
                  .commit_mark = found_.commit_mark,
                  .pure_results = config_.pure_results},
                 rng_.fork());

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <expected>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -11,6 +12,8 @@
 #include "core/server/consensus/levels.hpp"
 
 namespace core::server {
+
+class SnapshotLoader;
 
 class Startup {
  public:
@@ -31,6 +34,7 @@ class Startup {
     bool had_log = false;          // the log's marker file exists
     bool has_foreign_log = false;  // HashiCorp Nomad's raft.db exists
     world::DirectoryRead log, snapshots;
+    std::shared_ptr<Snapshotting::Loaded> loaded;  // takes the place of `snapshots`
     GossipFiles gossip;
     std::optional<std::string> peers, recovery;  // peers.json and recovery.json
     std::string commit_mark;
@@ -45,6 +49,8 @@ class Startup {
   std::expected<std::vector<world::DiskOp>, std::string> take_peers(Turn& turn);
   void sync_what_was_read(Turn& turn);
   std::vector<world::DiskOp> settle_identity(Turn& turn);
+  void load_snapshot(Turn& turn);
+  void go_on_loading(Turn& turn, const std::shared_ptr<SnapshotLoader>& loader, Instant since);
   void finish(Turn& turn);
 
   const Config& config_;

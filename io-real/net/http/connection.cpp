@@ -109,7 +109,24 @@ void Connection::refuse_handshake(const std::string& why) {
   end();
 }
 
+void Connection::report_body_parts() {
+  constexpr std::size_t max_parts_in_flight = 8;
+  while (!over_ && request_ && reader_ && parts_in_flight_ < max_parts_in_flight) {
+    input_.erase(0, reader_->take(input_));
+    if (reader_->state() == RequestReader::State::refused) {
+      cancel_request();
+      return refuse(reader_->refusal(), std::string(reader_->why()));
+    }
+    if (reader_->state() != RequestReader::State::complete && reader_->body_bytes() < slice_bytes) return;
+    std::string part = reader_->take_body();
+    if (part.empty()) reader_.reset();
+    ++parts_in_flight_;
+    shop_->report(world::ApiReceived{*request_, std::move(part)});
+  }
+}
+
 void Connection::parse() {
+  if (admission_ == Admission::in_parts) return report_body_parts();
   // Whoever asks and asks, and takes no answer, would have them all kept here.
   while (!over_ && !request_ && !close_after_ && !input_.empty() && outbox_.empty()) {
     if (!reader_) {
@@ -167,6 +184,10 @@ void Connection::announce() {
     return refuse_for_now(head, why);
   }
   hold_bytes(0);
+  head.headers.erase(world::body_parts_header);
+  if ((head.method == "PUT" || head.method == "POST") &&
+      head.target.substr(0, head.target.find('?')) == shop_->limits.large_body.path)
+    head.headers[world::body_parts_header] = "0";
   admission_ = Admission::awaited;
   request_ = announced_ = ++shop_->last_request;
   head_only_ = gzip_ = false;
@@ -184,9 +205,13 @@ void Connection::take_admission(world::ApiAnswered answer) {
     close_after_ = true;
     return this->answer(std::move(answer));
   }
-  shop_->waiting.erase(*std::exchange(request_, std::nullopt));
-  if (!hold_bytes(reader_->expected_body_bytes())) return refuse(503, too_many_uploads);
-  reader_->reserve_body();
+  if (answer.more) {
+    admission_ = Admission::in_parts;
+  } else {
+    shop_->waiting.erase(*std::exchange(request_, std::nullopt));
+    if (!hold_bytes(reader_->expected_body_bytes())) return refuse(503, too_many_uploads);
+    reader_->reserve_body();
+  }
   begun_ = true;
   body_began_ = std::chrono::steady_clock::now();
   if (!std::exchange(continued_, true) && reader_->expects_continue()) write("HTTP/1.1 100 Continue\r\n\r\n");
@@ -297,7 +322,7 @@ void Connection::become_websocket(std::optional<world::ApiRequested> after_hands
 
 void Connection::answer(world::ApiAnswered answer) {
   if (over_) return;
-  if (admission_ == Admission::awaited) return take_admission(std::move(answer));
+  if (admission_ == Admission::awaited || admission_ == Admission::in_parts) return take_admission(std::move(answer));
   if (answer.status == 101 && upgrade_) return become_websocket();
   ResponseHead head{.status = answer.status, .headers = {}, .date = std::time(nullptr)};
   for (auto& [name, value] : answer.headers) head.headers[canonical_name(name)] = std::move(value);
@@ -348,6 +373,11 @@ void Connection::send_slice() {
 
 void Connection::stream(world::ApiStreamed streamed) {
   if (over_) return;
+  if (admission_ == Admission::in_parts) {
+    --parts_in_flight_;
+    report_body_parts();
+    return wait_to_read();
+  }
   // A chunked body is incomplete without its last chunk. Any other ends with the connection, so only a reset tells.
   if (streamed.is_cut && !chunked_) {
     boost::system::error_code ignored;

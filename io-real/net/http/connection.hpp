@@ -86,6 +86,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   /// Asks the machine whether the body may come. Its answer goes to take_admission().
   void announce();
   void take_admission(core::world::ApiAnswered answer);
+  void report_body_parts();
   /// False if all bodies together would be too much.
   bool hold_bytes(std::size_t bytes);
   void send_slice();
@@ -118,10 +119,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::unique_ptr<RequestReader> reader_;
   std::optional<core::world::RequestId> request_;  // the one that waits
   std::optional<HttpRequest> upgrade_;             // the same, where it asks for a websocket
-  enum class Admission { unasked, awaited, given };
+  enum class Admission { unasked, awaited, given, in_parts };
   Admission admission_ = Admission::unasked;  // of the body that reader_ reads
   core::world::RequestId announced_;
-  bool holds_large_ = false;  // which of the shop's counts has held_bytes_
+  std::size_t parts_in_flight_ = 0;  // of the body, reported and not acknowledged
+  bool holds_large_ = false;         // which of the shop's counts has held_bytes_
   /// A long answer goes out slice by slice: compressing or sealing it at once would hold the loop.
   struct Sliced {
     std::string body;

@@ -106,7 +106,7 @@ std::string request_bytes(const HttpCall& call, const boost::urls::url_view& url
   std::string out = call.method + " " + target + " HTTP/1.1\r\nHost: " + view(url.encoded_host_and_port()) + "\r\n";
   for (const auto& [name, value] : call.headers) out += name + ": " + value + "\r\n";
   const bool has_body = !call.body.empty() || call.method == "POST" || call.method == "PUT";
-  if (has_body) out += "Content-Length: " + std::to_string(call.body.size()) + "\r\n";
+  if (has_body) out += "Content-Length: " + std::to_string(call.body.size() + call.body_size) + "\r\n";
   return out + (call.headers.contains("upgrade") ? "Connection: Upgrade" : "Connection: close") + "\r\n\r\n" +
          call.body;
 }
@@ -185,6 +185,12 @@ std::expected<Line, std::string> send_request(const HttpCall& call, Deadline dea
     if (const auto secured = line.secure(context, verified_name(call.tls, url.host_address()), connected_by); !secured)
       return std::unexpected(secured.error());
   if (const auto sent = line.send(request_bytes(call, url), deadline); !sent) return std::unexpected(sent.error());
+  constexpr std::uint64_t part_bytes = 1 << 20;
+  for (std::uint64_t at = 0; at < call.body_size; at += part_bytes) {
+    const auto part = call.read_body(at, std::min(part_bytes, call.body_size - at));
+    if (const auto sent = part ? line.send(*part, deadline) : std::unexpected(part.error()); !sent)
+      return std::unexpected(sent.error());
+  }
   return line;
 }
 

@@ -25,6 +25,9 @@ struct HttpCall {
   core::Duration timeout{};  // for the whole call; zero: none, for long polls and streams
   /// When set, the body of a 2xx answer comes here as it arrives; returning false ends the call.
   std::function<bool(std::string_view)> on_chunk;
+  /// Instead of `body`, for one that is not in memory: its size, and the function that reads a part of it.
+  std::uint64_t body_size = 0;
+  std::function<std::expected<std::string, std::string>(std::uint64_t offset, std::size_t length)> read_body{};
 };
 
 struct HttpAnswer {

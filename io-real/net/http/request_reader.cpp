@@ -162,6 +162,8 @@ std::size_t RequestReader::expected_body_bytes() const {
 }
 void RequestReader::reserve_body() { parser_->request.body.reserve(expected_body_bytes()); }
 
+std::string RequestReader::take_body() { return std::exchange(parser_->request.body, {}); }
+
 HttpRequest RequestReader::head() const {
   const HttpRequest& whole = parser_->request;
   return {whole.method, whole.target, whole.headers, "", false, whole.chunks_understood};

@@ -46,6 +46,8 @@ class RequestReader {
   std::size_t expected_body_bytes() const;
   /// Makes room for all of that at once.
   void reserve_body();
+  /// Removes and returns what has come of the body.
+  std::string take_body();
   /// Without its body. Once the head is read.
   HttpRequest head() const;
   /// The body is held back until "100 Continue" was sent.

@@ -26,7 +26,7 @@ constexpr std::string_view irrelevant_records[] = {"ACL", "JobSubmission", "Scal
 std::string leading_meta_json(const core::server::PackedBytes& bytes) {
   constexpr std::size_t size_offset = 124;
   constexpr std::size_t size_digits = 12;
-  core::server::GzipReader in(bytes, core::server::max_archive_bytes);
+  core::server::GzipReader in(bytes, core::server::max_unpacked_bytes(bytes.size));
   std::string header;
   in.append_to(header, core::server::tar_block);
   if (header.size() < core::server::tar_block || header.substr(0, header.find('\0')) != "meta.json") return "";

@@ -11,8 +11,11 @@
 #include "core/base/rng.hpp"
 #include "core/describe/compare.hpp"
 #include "core/server/archive/archive.hpp"
+#include "core/server/archive/archive_writer.hpp"
+#include "core/server/archive/restore_commands.hpp"
 #include "core/server/consensus/entries.hpp"
 #include "core/server/consensus/snapshotting.hpp"
+#include "core/server/start/snapshot_loader.hpp"
 #include "core/storage/snapshots.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
 
@@ -149,6 +152,100 @@ TEST(LargeSnapshots, OneThatFailsItsVerificationNeverGetsItsName) {
   EXPECT_TRUE(base::holds_alternative<Snapshotting::Failed>(shell.said[0]));
   EXPECT_GT(shell.written, 0U);
   EXPECT_TRUE(shell.files.empty());
+}
+
+raft::SnapshotRef verified_snapshot_of(const state::State& state) {
+  raft::SnapshotMeta last = meta();
+  last.index = {state.log_index()};
+  BuildSnapshot build(state, last, chunk_bytes, {.compressed = true}, nullptr, unknown_origin);
+  build.run();
+  EXPECT_EQ(build.error(), "");
+  return build.take();
+}
+
+std::optional<state::State> loaded_in_any_order(const raft::SnapshotRef& snapshot, Rng rng) {
+  SnapshotLoader loader(snapshot, 4 << 10);
+  std::vector<std::shared_ptr<world::Work>> running;
+  for (;;) {
+    while (auto work = loader.next()) running.push_back(std::move(work));
+    if (running.empty()) break;
+    std::swap(running[rng.next() % running.size()], running.back());
+    running.back()->run();
+    loader.finished(*running.back());
+    running.pop_back();
+  }
+  EXPECT_TRUE(loader.is_done());
+  return loader.take();
+}
+
+TEST(LargeSnapshots, TheyLoadOnThreadsThatFinishInAnyOrder) {
+  for (const std::uint32_t level : {1U, 4U}) {
+    const state::State state = state_of(5000, level);
+    const raft::SnapshotRef snapshot = verified_snapshot_of(state);
+    for (std::uint64_t seed = 1; seed <= 3; ++seed) {
+      const state::State loaded = loaded_in_any_order(snapshot, Rng(seed)).value_or(state::State());
+      EXPECT_EQ(loaded.hash(), state.hash());
+      EXPECT_EQ(loaded.recomputed_hash(), state.hash());
+    }
+    auto damaged = std::make_shared<raft::Snapshot>(*snapshot);
+    damaged->chunks.pop_back();
+    EXPECT_FALSE(loaded_in_any_order(damaged, Rng(1)));
+    *damaged = *snapshot;
+    damaged->chunks[2] = damaged->chunks[1];
+    EXPECT_FALSE(loaded_in_any_order(damaged, Rng(1)));
+  }
+}
+
+OpenArchive::Commands commands_for(const state::State& saved, std::optional<std::uint64_t> current_index) {
+  const std::string archive = in_one_piece(save_archive(saved, meta(), {})).value();
+  RestoreCommands source(archive, {"r", chunk_bytes, {}, 0, current_index});
+  OpenArchive::Commands all;
+  while (!source.is_done()) {
+    source.run();
+    const OpenArchive::Commands some = source.take().value();
+    EXPECT_LT(some.size(), 30U) << "they are decoded a few at a time";
+    all.insert(all.end(), some.begin(), some.end());
+  }
+  return all;
+}
+
+TEST(LargeSnapshots, AStagedRestoreGivesTheSameStateAndSurvivesARestart) {
+  const state::State saved = state_of(3000, 5);
+  state::State staged = state_of(10, 5);
+  state::State at_once = staged;
+  std::optional<state::State> restarted;
+  const auto commands = commands_for(saved, staged.index());
+  for (const auto& command : commands) {
+    if (command == commands[commands.size() / 2]) {
+      EXPECT_EQ(staged.hash(), staged.recomputed_hash());
+      restarted = open_snapshot(*verified_snapshot_of(staged)).value();
+    }
+    ASSERT_EQ(staged.apply(staged.log_index() + 1, *command).error, "");
+    if (restarted) restarted->apply(staged.log_index(), *command);
+  }
+  EXPECT_EQ(restarted.value_or(state::State()).hash(), staged.hash());
+  ASSERT_GT(staged.index(), 1'000'000U);
+
+  const auto plain = commands_for(saved, std::nullopt);
+  std::uint64_t index = staged.index() - plain.size();
+  for (const auto& command : plain) ASSERT_EQ(at_once.apply(++index, *command).error, "");
+  EXPECT_EQ(staged.recomputed_hash(), at_once.hash());
+}
+
+TEST(LargeSnapshots, AStagedRestoreThatOtherWritesHaveOvertakenIsRefused) {
+  state::State state;
+  std::string error;
+  for (const auto& command : commands_for(state_of(1000, 5), 0))
+    error = state.apply(state.log_index() + 1'000'000, *command).error;
+  EXPECT_EQ(error, "too many other writes were made during the restore");
+}
+
+TEST(LargeSnapshots, OneSavedDuringAnotherRestoreIsRestoredWithoutIt) {
+  state::State saved = state_of(1000, 5);
+  ASSERT_EQ(saved.apply(2, *commands_for(saved, 1).front()).error, "");
+  state::State state;
+  for (const auto& command : commands_for(saved, 0)) ASSERT_EQ(state.apply(state.log_index() + 1, *command).error, "");
+  EXPECT_FALSE(state.restoring());
 }
 
 TEST(LargeSnapshots, OneIsTakenWhenManyWritesPause) {

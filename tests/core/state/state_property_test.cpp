@@ -89,6 +89,7 @@ Command any_restore(const Numbers& n, const State& state, WallTime time) {
     part.entries.push_back({record});
     return part.last || part.entries.size() < 4;
   });
+  if (n[4] % 2 == 0) part.new_index = (state.index() / 1000 + 1) * 1000;
   if (!part.last && n[5] % 8 == 0) part.restore_id.clear();
   return part;
 }
