@@ -63,9 +63,10 @@ struct Registered {
   std::uint64_t index = 0;
 };
 struct HeartbeatAnswered {
-  bool was_late = false;       // the heartbeat was so late that the servers may have marked the node down
-  bool stores_health = false;  // all servers are new enough to store which checks fail
-  bool wants_devices = false;  // all servers are new enough to store devices, and have none for this node
+  bool was_late = false;        // the heartbeat was so late that the servers may have marked the node down
+  bool stores_health = false;   // all servers are new enough to store which checks fail
+  bool wants_devices = false;   // all servers are new enough to store devices, and have none for this node
+  std::uint64_t node_hash = 0;  // see wire::rpc::NodeHeard; zero if unknown
 };
 /// The allocations received from the servers have been applied.
 struct AllocsPulled {};

@@ -58,8 +58,10 @@ struct StoredTasks {
   std::string boot_id{};  // of the machine, when the folder was last known to be whole; empty: not known
   std::vector<model::UnhealthyCheck> unhealthy_checks{};
   bool awaits_checks = false;  // the allocation does not serve, so a check without a result is pending
+  bool ran_too_long = false;   // `max_run_duration` has ended the allocation, or is ending it
 };
-BOOST_DESCRIBE_STRUCT(StoredTasks, (), (dir_made, tasks, network, boot_id, unhealthy_checks, awaits_checks))
+BOOST_DESCRIBE_STRUCT(StoredTasks, (),
+                      (dir_made, tasks, network, boot_id, unhealthy_checks, awaits_checks, ran_too_long))
 inline bool is_of_earlier_boot(const StoredTasks& stored, const std::string& boot_id) {
   return !stored.boot_id.empty() && stored.boot_id != boot_id;
 }

@@ -70,10 +70,11 @@ struct TaskState {
   /// Nonzero while the task waits for a RestartTurn: the lowest `max_parallel` of its changed templates. Level 4.
   std::int32_t restart_max_parallel = 0;
   bool prefetched = false;  // it fetched its image and artifacts for a Handover without overlap; level 4
+  bool timed_out = false;   // its allocation was ended by `max_run_duration`; level 5, so ask has_timed_out()
 };
 BOOST_DESCRIBE_STRUCT(TaskState, (),
                       (state, failed, restarts, last_restart, started_at, finished_at, events, restart_max_parallel,
-                       prefetched))
+                       prefetched, timed_out))
 
 /// The leader's answer to tasks that wait for a rolling restart.
 struct RestartTurn {
@@ -292,7 +293,8 @@ struct JsonRules<model::UnhealthyCheck> {
 template <>
 struct JsonRules<model::TaskState> {
   static constexpr std::array rules{JsonRule{.field = "restart_max_parallel", .omit_empty = true},
-                                    JsonRule{.field = "prefetched", .omit_empty = true}};
+                                    JsonRule{.field = "prefetched", .omit_empty = true},
+                                    JsonRule{.field = "timed_out", .omit_empty = true}};
 };
 template <>
 struct JsonRules<model::AllocNetworkStatus> {

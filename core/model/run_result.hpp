@@ -10,6 +10,12 @@
 
 namespace core::model {
 
+/// Nomad's `client_description` of an allocation that has timed out.
+inline constexpr std::string_view timeout_description = "allocation exceeded max_run_duration";
+
+/// Whether its client has ended the allocation at the group's `max_run_duration`.
+bool has_timed_out(const Allocation& alloc);
+
 /// Returns the result of a batch or sysbatch allocation that has ended.
 RunResult attempt_result(const Allocation& alloc);
 

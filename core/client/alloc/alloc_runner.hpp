@@ -137,6 +137,7 @@ class AllocRunner {
 
   bool may_stop_now(const Turn& turn);
   bool has_run_too_long(const Turn& turn);
+  bool is_timed_out() const;
   bool skips_shutdown_delay() const;
   ShutdownDelay group_delay(const Turn& turn) const;
   void sum_up();

@@ -1,5 +1,5 @@
-// Registers the node at startup, when it changes, and when the servers no longer know it. Emits Registered on each
-// success.
+// Registers the node at startup, when it changes, and when the servers no longer know it or have another version of
+// it, as after a snapshot restore. Emits Registered on each success.
 #pragma once
 
 #include <cstdint>
@@ -56,6 +56,8 @@ class Registration {
   bool has_ever_registered() const { return has_ever_registered_; }
   /// Returns an ID for this agent process. It changes on restart and differs between agents that share a node ID.
   std::uint64_t life() const { return life_; }
+  /// Returns the hash with which the servers answered the last registration.
+  std::uint64_t node_hash() const { return node_hash_; }
 
  private:
   enum class State { without_stored_ids, unregistered, registered };
@@ -83,6 +85,7 @@ class Registration {
   Instant started_at_;
   Instant register_at_ = Instant::never();
   std::uint64_t life_ = 0;
+  std::uint64_t node_hash_ = 0;
   std::uint64_t sent_ = 0;  // numbers the registrations, so that the leader can tell a late one
 };
 

@@ -32,6 +32,8 @@ class ConsulSync {
   std::span<const ConsulCheck> checks_of(const std::string& alloc_id) const;
   /// Returns the status as of the last ConsulChecksRead. Without Consul, only script checks have a status.
   CheckStatus status_of(const std::string& check_id) const;
+  /// Whether the check is critical only because Consul has not run it yet.
+  bool has_initial_status(const std::string& check_id) const;
   /// True if Consul is reachable and may still list a service that the allocation no longer offers.
   bool is_deregistering(const std::string& alloc_id) const;
   /// Runs the script of a check of either provider; see Checks::RunScript. Secrets are removed from its output.

@@ -4,6 +4,8 @@
 // - A failure counts at once. A check that recovers after repeated failures is flapping until one result has lasted for
 //   a hold, which grows with each failure. Results that alternate faster cause no more reports.
 // - A warning counts as passing, as in Consul's DNS. An unknown status changes nothing.
+// - Consul shows a check as critical until its first run, for example after Consul has lost its state. That is no
+//   failure.
 // - A check that appears while the allocation serves counts as passing until its first result. Otherwise an agent
 //   restart, or an in-place update of all instances, would take working instances out of service.
 #pragma once
@@ -49,6 +51,7 @@ class ServingChecks {
     Verdict last_result = Verdict::pending;
     bool is_ignored = false;
     std::string service_id{};
+    Instant unknown_at{};  // when it last had no status
   };
   /// Service, check, task, and a number for equal names. The ID is no key, because it changes with any setting.
   using Key = std::tuple<std::string, std::string, std::string, int>;

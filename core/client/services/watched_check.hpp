@@ -32,6 +32,7 @@ struct WatchedCheck {
   CheckStatus status = CheckStatus::unknown;
   Instant seen_at{};         // when the check ran or Consul reported its status
   std::string service_id{};  // see model::UnhealthyCheck
+  bool is_initial = false;   // Consul has not run the check since it was registered, so `status` is no result
 
   bool restarts() const { return restart && restart->limit > 0; }
   bool allows_health() const {

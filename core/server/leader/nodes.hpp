@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -44,6 +45,13 @@ class Nodes : public Duty {
   const base::Samples& invalidations() const { return invalidations_; }
 
  private:
+  struct NodeHash {
+    std::uint64_t modify_index = 0;
+    std::uint64_t hash = 0;
+  };
+
+  /// Returns NodeHeard::node_hash for a stored node.
+  std::uint64_t hash_of(const model::Node& node);
   std::optional<Duration> patience_with(Now now, const model::Node& node) const;
   void expired(Now now, const std::string& node_id, Effects& effects);
   /// Checks the introduction token. Returns false if the registration was rejected.
@@ -65,8 +73,9 @@ class Nodes : public Duty {
   Heartbeats heartbeats_;
   base::Samples invalidations_;
   Twins twins_;
-  std::set<std::string> expiring_;  // nodes whose missed heartbeat is proposed, but not yet applied
-  Instant signed_until_{};          // rate limiter state; each signature advances this time
+  std::unordered_map<std::string, NodeHash> hashes_;  // a cache by node ID; never iterated
+  std::set<std::string> expiring_;                    // nodes whose missed heartbeat is proposed, but not yet applied
+  Instant signed_until_{};                            // rate limiter state; each signature advances this time
 
   // Client updates waiting to be batched.
   std::map<std::string, model::Allocation> updates_;  // the newest update per allocation

@@ -91,6 +91,8 @@ struct NodeHeard {
   bool ineligible = false;     // for the labels of the client's metrics
   bool stores_health = false;  // see Done
   bool wants_devices = false;  // all servers can store devices, and have none for this node
+  /// Of what the servers have stored of the registration. Clients only compare it. Zero: an earlier release.
+  std::uint64_t node_hash = 0;
 };
 /// The failure that another agent under the node's ids gets.
 inline constexpr std::string_view second_agent_text = "another agent runs under this node's ID";
@@ -142,6 +144,7 @@ struct AllocsUpdate {
   std::uint64_t life = 0;
   std::uint64_t number = 0;
   std::vector<std::string> stranded{};  // allocations that cannot work here any more, and are to be replaced
+  std::uint64_t node_hash = 0;          // with `stranded`: from the answer to the registration that gives the reason
 };
 struct Done {
   std::uint64_t index = 0;
@@ -257,14 +260,14 @@ BOOST_DESCRIBE_STRUCT(NodeRegister, (), (node, life, introduction, identity, wan
 BOOST_DESCRIBE_STRUCT(NodeHeartbeat, (), (node_id, secret_id, status, life, stamp, wants_identity))
 BOOST_DESCRIBE_STRUCT(NodeHeard, (),
                       (heartbeat_ttl, servers, index, has_leader, stamp, identity, ineligible, stores_health,
-                       wants_devices))
+                       wants_devices, node_hash))
 BOOST_DESCRIBE_STRUCT(NodeLeave, (), (node_id, secret_id, life, deadline, ignore_system_jobs))
 BOOST_DESCRIBE_STRUCT(NodeAllocsWanted, (), (node_id, secret_id, min_index, max_wait, listed, takes_changes, kept_jobs))
 BOOST_DESCRIBE_STRUCT(NodeAllocs, (),
                       (index, alloc_modify_indexes, state_index, waiting, unchanged, cluster_id, known_jobs, ended))
 BOOST_DESCRIBE_STRUCT(AllocsWanted, (), (ids, min_index))
 BOOST_DESCRIBE_STRUCT(Allocs, (), (allocs))
-BOOST_DESCRIBE_STRUCT(AllocsUpdate, (), (node_id, secret_id, allocs, life, number, stranded))
+BOOST_DESCRIBE_STRUCT(AllocsUpdate, (), (node_id, secret_id, allocs, life, number, stranded, node_hash))
 BOOST_DESCRIBE_STRUCT(Done, (), (index, stores_health))
 BOOST_DESCRIBE_STRUCT(CsiClaimWanted, (), (node_id, secret_id, alloc_id, volume_id))
 BOOST_DESCRIBE_STRUCT(CsiClaimGranted, (), (volume))
