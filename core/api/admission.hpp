@@ -34,6 +34,8 @@ struct Admitted {
   bool is_computed = false;
   /// True for a computed read that may first be tried on the event loop, with the quick budget (limits.hpp).
   bool is_quick = false;
+  /// True for a computed write that is small enough to be brief work (world::Compute::is_brief).
+  bool is_brief = false;
 };
 
 std::expected<Admitted, Outcome> admit(const View& view, const Request& request, Now now, Instant first_asked);

@@ -144,6 +144,8 @@ struct Compute {
   std::string label;
   std::shared_ptr<Work> work;  // not described: traces and hashes see token and label
   Pool pool = Pool::agent;
+  /// The work is expected to take no longer than a round trip to a worker, so it may run between two events instead.
+  bool is_brief = false;
 };
 struct Computed {
   ComputeToken token;
