@@ -52,6 +52,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options("SHELL:--param ggc-min-heapsize=1500000")
   # Calls into shared libraries go through their address, without a stub: new, delete and memcmp are called all the time.
   add_compile_options(-fno-plt)
+  # These make the programs smaller. Our allocators ignore the size that 50,000 calls of delete would compute, and the linker
+  # can only drop or fold a function that has its own section.
+  add_compile_options(-fno-sized-deallocation -ffunction-sections)
   find_program(MOLD mold)
   if(MOLD)
     add_link_options(-fuse-ld=mold)
