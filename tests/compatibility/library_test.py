@@ -60,7 +60,7 @@ class InstalledTest(unittest.TestCase):
                              {release.commit for release in releases.ALL if release.before(releases.V0_4)})
 
     def test_the_manual_names_each_change_since_0_3(self) -> None:
-        page = (ROOT / "docs/operating/upgrade.md").read_text(encoding="utf-8").partition("## C++ programs")[2]
+        page = (ROOT / "docs/reference/library.md").read_text(encoding="utf-8").partition("## Porting older programs")[2]
         names = [name.removesuffix("::(constructor)") for commit, name in self.known if commit == releases.V0_3.commit]
         self.assertEqual([name for name in names if not re.search(rf"[`:]{name.rpartition('::')[2]}[`(:]", page)], [])
 
