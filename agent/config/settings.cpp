@@ -197,11 +197,11 @@ constexpr Setting rows[] = {
      "Disk usage percentage above which the directories of terminal allocations are removed, oldest first."},
     {"client.gc_inode_usage_threshold", "Like `gc_disk_usage_threshold`, for inode usage."},
     {"client.drain_on_shutdown.deadline",
-     "Drain deadline when the client leaves the cluster; `1m` if not set. Allocations still running at the deadline "
-     "are stopped."},
+     "Drain deadline when the client leaves the cluster, unless `force` applies; `1m` if not set. Allocations still "
+     "running at the deadline are stopped."},
     {"client.drain_on_shutdown.force",
-     "Stops all allocations immediately, ignoring their `migrate` blocks. Enabled by default only if this block is "
-     "empty."},
+     "Stops all allocations immediately, ignoring their `migrate` blocks. Enabled by default, unless `deadline` or "
+     "`ignore_system_jobs` is set."},
     {"client.drain_on_shutdown.ignore_system_jobs", "Keeps system jobs running when the client leaves."},
     {"client.dns.enabled", "Runs a DNS server for services, and points tasks at it (not in Nomad)."},
     {"client.dns.address", "IP address to listen on. Defaults to the node's address."},

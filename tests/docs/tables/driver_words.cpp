@@ -67,7 +67,8 @@ constexpr DriverWords plugin_words[] = {
     {"podman", "volumes.enabled",
      "Tasks may mount paths outside their allocation, and load image archives from there."},
     {"podman", "volumes.selinuxlabel",
-     "SELinux label (`z` or `Z`) for task directories and for `volume_mount` blocks that set none."},
+     "SELinux label (`z` or `Z`) for task directories and for `volume_mount` blocks that set none. Privileged "
+     "containers get no label."},
     {"podman", "gc.container", "Containers are removed after they have ended."},
     {"podman", "recover_stopped",
      "Has no effect, and `true` logs a warning. The task's `restart` block controls restarts."},
