@@ -322,7 +322,7 @@ constexpr Command operator_commands[] = {
              "so save the current state first.\n\n"
              "A snapshot from HashiCorp's Nomad 1.9 to 2.1 is imported. Its allocations wait until their\n"
              "machines have moved. See docs/operating/migration.md.\n\n"
-             "Send snapshots larger than 32 MiB directly to the leader with -address. The limit is 1 GiB.",
+             "A large snapshot can take minutes. The cluster keeps working meanwhile.",
      .run = snapshot_restore},
     {.name = "operator snapshot save",
      .arguments = "[options] [<file>]",
