@@ -131,7 +131,16 @@ void AllocQueries::on(Turn& turn, const ImpairmentChanged& changed) {
 }
 
 void AllocQueries::on(Turn& turn, const Consensus::StateReplaced&) {
-  for (const std::string& node_id : waits_.nodes()) answer_waiting(turn, node_id);
+  to_refresh_ = waits_.nodes();
+  refresh_some(turn);
+}
+
+// After a restore each client fetches all its allocations. All at once, that would delay heartbeats for many seconds.
+void AllocQueries::refresh_some(Turn& turn) {
+  constexpr int nodes_at_once = 16;
+  for (int done = 0; done < nodes_at_once && !to_refresh_.empty(); ++done, to_refresh_.pop_back())
+    answer_waiting(turn, to_refresh_.back());
+  refresh_at_ = to_refresh_.empty() ? Instant::never() : turn.now.instant + 100ms;
 }
 
 void AllocQueries::on(Turn& turn, const Consensus::LeadershipChanged&) {
@@ -139,6 +148,7 @@ void AllocQueries::on(Turn& turn, const Consensus::LeadershipChanged&) {
 }
 
 void AllocQueries::wake(Turn& turn) {
+  if (refresh_at_ <= turn.now.instant) refresh_some(turn);
   while (waits_.deadline() <= turn.now.instant) answer_waiting(turn, std::string(waits_.first_due()));
   const auto reason = reason_to_leave(turn.now);
   if (!reason) return;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "core/server/membership/gossip_pool.hpp"
 #include "core/server/requests/alloc_waits.hpp"
@@ -29,19 +30,24 @@ class AllocQueries {
   void on(Turn& turn, const Consensus::LeadershipChanged&);
   void on(Turn&, const AskerLost& lost) { waits_.forget(lost.connection); }
   void wake(Turn& turn);
-  Instant deadline() const { return waits_.empty() ? Instant::never() : std::min(waits_.deadline(), send_away_at_); }
+  Instant deadline() const {
+    return waits_.empty() ? Instant::never() : std::min({refresh_at_, waits_.deadline(), send_away_at_});
+  }
 
  private:
   const state::State& state() const { return replica_->state(); }
   bool answer_allocs(Turn& turn, const Asked& asked, const wire::rpc::NodeAllocsWanted& body, bool timed_out);
   /// Returns why clients should ask another server, if they should.
   std::optional<wire::rpc::Failure> reason_to_leave(Now now) const;
+  void refresh_some(Turn& turn);
   void answer_waiting(Turn& turn, const std::string& node_id);
 
   NodeCredentials& credentials_;
   const Replica& replica_;
   const GossipPool& pool_;
   AllocWaits waits_;
+  std::vector<std::string> to_refresh_;  // nodes that have waited since before the state was replaced
+  Instant refresh_at_ = Instant::never();
   bool is_impaired_ = false;
   Instant send_away_at_ = Instant::never();  // when queries start to fail because no leader is known
 };
