@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 
 #include "core/describe/compare.hpp"
 #include "core/model/device_use.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/scheduler/capacity.hpp"
+#include "core/scheduler/holdings.hpp"
 #include "core/scheduler/plan_checks.hpp"
 #include "core/state/shortlists.hpp"
 
@@ -87,24 +89,43 @@ std::map<std::string_view, const model::Allocation*> take_handed_over(std::vecto
   return out;
 }
 
-/// Whether the part only adds allocations, to a node where nothing but their sum can stand in their way.
-bool needs_only_totals(const state::State& state, const state::NodeUse& use, const Part& part) {
-  return part.stops.empty() && use.exclusive == 0 && use.successors == 0 && use.stopping.allocs == 0 &&
-         state.table_index(state::Table::host_volumes) == 0 &&
-         std::ranges::none_of(part.placements, [&](const model::Allocation* placement) {
-           return placement->handover || placement->terminal() || state.alloc(placement->id) != nullptr;
-         });
+/// Decides from the node's totals, without reading its other allocations. Returns nullopt if that is not enough.
+std::optional<std::string> check_totals(const state::State& state, const model::Node& node, const Part& part) {
+  state::NodeUse use = state.shortlists().use_of(node.id);
+  Holdings holdings(node, std::move(use.held));
+  std::set<const model::Allocation*> released;
+  const auto release = [&](const std::string& id) {
+    const auto stored = state.alloc(id);
+    if (stored == nullptr || stored->client_terminal() || stored->node_id != node.id ||
+        !released.insert(stored.get()).second)
+      return;
+    use.used -= used_by(stored->allocated_resources);
+    holdings.remove(stored->allocated_resources);
+  };
+  for (const model::AllocStop* stop : part.stops) release(stop->alloc_id);
+  for (const model::Allocation* placement : part.placements) release(placement->id);
+  // The totals count twice what two allocations share while one waits for the other. So they can always show that the
+  // part fits, but not always that it does not.
+  bool is_exact = use.successors == 0 && use.stopping.allocs == 0;
+  std::optional<std::string> collision;
+  for (const model::Allocation* placement : part.placements) {
+    if (state.table_index(state::Table::host_volumes) != 0 && !model::volume_uses(*placement, "host", part.job).empty())
+      return std::nullopt;
+    is_exact = is_exact && !placement->handover && !placement->terminal();
+    use.used += used_by(placement->allocated_resources);
+    if (!collision) collision = holdings.add(placement->allocated_resources);
+  }
+  const char* const dimension = exhausted_dimension(capacity_of(node), use.used);
+  if (dimension == nullptr && !collision) return "";
+  if (!is_exact) return std::nullopt;
+  return dimension != nullptr ? dimension : collision;
 }
 
 /// Everything that would live on the node fits it, and what is new also fits beside what earlier plans have stopped.
 std::string check_fit(const state::State& state, const model::Node& node, const Part& part) {
   for (const model::Allocation* placement : part.placements)
     if (lacks_devices(state, node, *placement)) return "device is missing or unhealthy";
-  if (state::NodeUse use = state.shortlists().use_of(node.id); needs_only_totals(state, use, part)) {
-    for (const model::Allocation* placement : part.placements) use.used += used_by(placement->allocated_resources);
-    const char* const dimension = exhausted_dimension(capacity_of(node), use.used);
-    return dimension != nullptr ? dimension : fits(node, part.placements).value_or("");
-  }
+  if (auto why = check_totals(state, node, part)) return std::move(*why);
   std::set<std::string_view> replaced;
   for (const model::AllocStop* stop : part.stops) replaced.insert(stop->alloc_id);
   for (const model::Allocation* placement : part.placements) replaced.insert(placement->id);

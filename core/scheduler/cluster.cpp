@@ -97,9 +97,10 @@ std::string_view Cluster::stopping_named(std::string_view name) const {
 
 void Cluster::load(Slot& slot) {
   slot.loaded = true;
-  const state::NodeUse use = snapshot_->shortlists().use_of(slot.node->id);
-  slot.used = use.used;
-  slot.stopping = use.stopping;
+  const state::NodeUse* const use = snapshot_->shortlists().node_uses().find(slot.node->id);
+  if (use == nullptr) return;
+  slot.used = use->used;
+  slot.stopping = use->stopping;
 }
 
 std::optional<Live> Cluster::stop(const model::Allocation& alloc) {
@@ -112,7 +113,12 @@ std::optional<Live> Cluster::stop(const model::Allocation& alloc) {
 void Cluster::change_usage(const model::Allocation& alloc, bool comes) {
   const SlotIndex index = find(alloc.node_id);
   if (index == no_slot) return;
-  holdings_.erase(index);
+  if (state::holds_something_exclusive(alloc.allocated_resources)) {
+    if (comes)
+      holdings(index).add(alloc.allocated_resources);
+    else
+      holdings(index).remove(alloc.allocated_resources);
+  }
   Slot& slot = slots_[index];
   ++slot.generation;
   if (!slot.loaded) load(slot);
@@ -149,14 +155,7 @@ void Cluster::place(SlotIndex index, std::string_view alloc_id, std::string_view
   ++slot.generation;
   ++slot.job_allocs;
   live_.insert_or_assign(std::string(alloc_id), Live{index, slot.node, group});
-  if (resources.shared.ports.empty() && resources.shared.networks.empty() && holdings_.empty()) {
-    const bool plain = std::ranges::all_of(resources.tasks, [](const auto& task) {
-      return task.second.networks.empty() && task.second.cpu.reserved_cores.empty() && task.second.devices.empty();
-    });
-    if (plain) return;
-  }
-  placed_[index].push_back(resources);
-  if (const auto at = holdings_.find(index); at != holdings_.end()) holdings_.erase(at);
+  if (state::holds_something_exclusive(resources)) holdings(index).add(resources);
 }
 
 void Cluster::place_elsewhere(const model::Node& node, std::string_view alloc_id, std::string_view group) {
@@ -165,15 +164,7 @@ void Cluster::place_elsewhere(const model::Node& node, std::string_view alloc_id
 
 Holdings& Cluster::holdings(SlotIndex index) {
   if (const auto at = holdings_.find(index); at != holdings_.end()) return at->second;
-  Holdings& made = holdings_.emplace(index, Holdings(*slots_[index].node)).first->second;
-  if (snapshot_->shortlists().use_of(slots_[index].node->id).exclusive != 0)
-    snapshot_->live_allocs_of_node(slots_[index].node->id, [&](const state::Ref<model::Allocation>& alloc) {
-      if (holds_room(*alloc)) made.add(alloc->allocated_resources);
-      return true;
-    });
-  if (const auto at = placed_.find(index); at != placed_.end())
-    for (const model::AllocatedResources& resources : at->second) made.add(resources);
-  return made;
+  return holdings_.try_emplace(index, node(index), snapshot_->shortlists().use_of(node(index).id).held).first->second;
 }
 
 }  // namespace core::scheduler

@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -108,9 +109,6 @@ class Cluster {
   void add_nodes(const NodeView& nodes, const model::Job& job);
   Use use_of(const model::Node& node, const model::Job& job);
   Live add_live(const model::Allocation& alloc);
-  bool holds_room(const model::Allocation& alloc) const {
-    return !alloc.client_terminal() && !stopped_.contains(alloc.id);
-  }
   void load(Slot& slot);
   std::optional<Live> forget_live(const model::Allocation& alloc);
   void change_usage(const model::Allocation& alloc, bool comes);
@@ -125,8 +123,7 @@ class Cluster {
   std::set<std::string, std::less<>> stopped_;
   std::set<std::string> stopped_while_leaving_;
   std::map<std::string_view, std::string_view> stopping_by_name_;  // to IDs
-  std::map<SlotIndex, std::vector<model::AllocatedResources>> placed_;
-  std::map<SlotIndex, Holdings> holdings_;
+  std::unordered_map<SlotIndex, Holdings> holdings_;               // never walked
   VolumePlan volumes_;
 };
 

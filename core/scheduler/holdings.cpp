@@ -5,6 +5,7 @@
 #include <iterator>
 
 #include <fmt/format.h>
+#include <tuple>
 
 #include "core/scheduler/constraint.hpp"
 
@@ -74,8 +75,10 @@ bool asks_for_holdings(const model::TaskGroup& group) {
   });
 }
 
-Holdings::Holdings(const model::Node& node)
-    : node_(&node), reserved_(parse_port_ranges(node.reserved_resources.networks.reserved_host_ports)) {
+Holdings::Holdings(const model::Node& node, state::ExclusiveUse held)
+    : node_(&node),
+      reserved_(parse_port_ranges(node.reserved_resources.networks.reserved_host_ports)),
+      held_(std::move(held)) {
   for (const model::NodeNetwork& network : node.node_resources.node_networks)
     for (const model::NodeNetworkAddress& address : network.addresses) {
       if (address.reserved_ports.empty()) continue;
@@ -85,34 +88,41 @@ Holdings::Holdings(const model::Node& node)
 }
 
 std::optional<std::string> Holdings::add(const model::AllocatedResources& resources) {
-  std::optional<std::string> collision;
-  const std::vector<model::HostPort> ports = model::host_ports_of(resources);
-  for (auto port = ports.begin(); port != ports.end() && !collision; ++port) {
-    // A port that shares may repeat any other port of its own allocation.
-    const auto is_same = [&](const model::HostPort& own) { return model::is_same_port(own, *port); };
-    if (held(port->address, port->number, port->shares) || (!port->shares && std::any_of(ports.begin(), port, is_same)))
-      collision = fmt::format("reserved port collision: {}", port->number);
-  }
-  for (const model::HostPort& port : ports) ports_[port.number].push_back(port);
-  for (const auto& [name, task] : resources.tasks) {
-    for (const std::uint16_t core : task.cpu.reserved_cores)
-      if (!cores_.insert(core).second && !collision) collision = "cores";
-    for (const model::AllocatedDevice& held : task.devices)
-      for (const std::string& id : held.device_ids)
-        if (!devices_.emplace(id, held.vendor, held.type).second && !collision) collision = "device oversubscribed";
-  }
+  std::optional<std::string> collision = collision_of(resources);
+  held_.add(resources);
   return collision;
 }
 
+std::optional<std::string> Holdings::collision_of(const model::AllocatedResources& resources) const {
+  const std::vector<model::HostPort> ports = model::host_ports_of(resources);
+  for (auto port = ports.begin(); port != ports.end(); ++port) {
+    // A port that shares may repeat any other port of its own allocation.
+    const auto is_same = [&](const model::HostPort& own) { return model::is_same_port(own, *port); };
+    if (held(port->address, port->number, port->shares) || (!port->shares && std::any_of(ports.begin(), port, is_same)))
+      return fmt::format("reserved port collision: {}", port->number);
+  }
+  std::set<std::uint16_t> cores = assigned_cores_;
+  std::set<std::tuple<std::string_view, std::string_view, std::string_view>> devices;
+  for (const auto& [name, task] : resources.tasks) {
+    for (const std::uint16_t core : task.cpu.reserved_cores)
+      if (held_.has_core(core) || !cores.insert(core).second) return "cores";
+    for (const model::AllocatedDevice& own : task.devices)
+      for (const std::string& id : own.device_ids)
+        if (held_.has_device(id, own.vendor, own.type) || !devices.emplace(id, own.vendor, own.type).second)
+          return "device oversubscribed";
+  }
+  return std::nullopt;
+}
+
 bool Holdings::holds(const model::NodeDeviceGroup& group, std::string_view device_id) const {
-  return devices_.contains(std::tie(device_id, group.vendor, group.type));
+  return held_.has_device(device_id, group.vendor, group.type);
 }
 
 bool Holdings::held(std::string_view address, std::int32_t port, bool shares) const {
-  const auto at = ports_.find(port);
-  if (at == ports_.end()) return false;
-  const model::HostPort wanted{std::string(address), port, shares};
-  return std::ranges::any_of(at->second, [&](const model::HostPort& other) { return model::collide(wanted, other); });
+  const auto [first, end] = assigned_ports_.equal_range(port);
+  return held_.blocks_port(address, port, shares) || std::any_of(first, end, [&](const auto& other) {
+           return model::collide({std::string(address), port, shares}, other.second);
+         });
 }
 
 bool Holdings::reserved(std::string_view address, std::int32_t port) const {
@@ -165,15 +175,15 @@ std::int64_t Holdings::free_dynamic_ports() const {
   };
   take(reserved_);
   for (const auto& [address, ranges] : reserved_on_) take(ranges);
-  for (auto at = ports_.lower_bound(low); at != ports_.end() && at->first <= high; ++at) --free;
-  return free;
+  return free - held_.port_count() - std::ssize(assigned_ports_);
 }
 
 std::vector<std::uint16_t> Holdings::free_cores() const {
   const auto& kept = node_->reserved_resources.cpu.reserved_cpu_cores;
   std::vector<std::uint16_t> free;
   for (const std::uint16_t core : node_->node_resources.cpu.reservable_cpu_cores)
-    if (!cores_.contains(core) && std::ranges::find(kept, core) == kept.end()) free.push_back(core);
+    if (!held_.has_core(core) && !assigned_cores_.contains(core) && std::ranges::find(kept, core) == kept.end())
+      free.push_back(core);
   std::ranges::sort(free);
   return free;
 }
@@ -217,12 +227,16 @@ std::int32_t Holdings::draw_port(std::string_view address, Rng& rng) {
   const std::int32_t low = node_->node_resources.min_dynamic_port;
   const std::int32_t high = node_->node_resources.max_dynamic_port;
   const auto free = [&](std::int32_t port) { return !reserved(address, port) && !held(address, port); };
+  std::int32_t port = low;
   for (int draw = 0; draw < draws_before_search; ++draw) {
-    const auto port = static_cast<std::int32_t>(rng.between(std::int64_t{low}, std::int64_t{high}));
+    port = static_cast<std::int32_t>(rng.between(std::int64_t{low}, std::int64_t{high}));
     if (free(port)) return port;
   }
-  for (std::int32_t port = low; port <= high; ++port)
+  // A search from the lowest port would fill the range from there, and take longer each time.
+  for (std::int64_t left = std::int64_t{high} - low; left > 0; --left) {
+    port = port == high ? low : port + 1;
     if (free(port)) return port;
+  }
   return 0;
 }
 
@@ -238,7 +252,7 @@ void Holdings::take_static_ports(const model::TaskGroup& group, std::vector<mode
       if (ask == group_network(group))
         ports.push_back({port.label, port.value, port.to == -1 ? port.value : port.to, std::string(address)});
     }
-  for (const model::HostPort& port : taken) ports_[port.number].push_back(port);
+  for (const model::HostPort& port : taken) assigned_ports_.emplace(port.number, port);
 }
 
 model::NetworkResource Holdings::assign(const model::NetworkResource& ask, Rng& rng,
@@ -250,7 +264,7 @@ model::NetworkResource Holdings::assign(const model::NetworkResource& ask, Rng& 
   for (model::Port& port : got.dynamic_ports) {
     const std::string address(address_of(port.host_network));
     port.value = draw_port(address, rng);
-    ports_[port.value].push_back({address, port.value});
+    assigned_ports_.emplace(port.value, model::HostPort{address, port.value});
     if (port.to == -1) port.to = port.value;
     if (ports != nullptr) ports->push_back({port.label, port.value, port.to, address});
   }
@@ -265,7 +279,7 @@ void Holdings::assign(const model::TaskGroup& group, Rng& rng, model::AllocatedR
     resources.shared.networks.push_back(std::move(network));
   }
   for (const model::Task& task : group.tasks) {
-    if (!task.resources) continue;
+    if (!task.resources || (task.resources->networks.empty() && task.resources->cores <= 0)) continue;
     model::AllocatedTaskResources& held_by_task = resources.tasks[task.name];
     for (const model::NetworkResource& ask : task.resources->networks)
       held_by_task.networks.push_back(assign(ask, rng, nullptr));
@@ -273,7 +287,7 @@ void Holdings::assign(const model::TaskGroup& group, Rng& rng, model::AllocatedR
     std::vector<std::uint16_t> cores = free_cores();
     cores.resize(std::min(cores.size(), static_cast<std::size_t>(task.resources->cores)));
     held_by_task.cpu.cpu_shares = static_cast<std::int64_t>(cores.size()) * mhz_per_core(*node_);
-    cores_.insert(cores.begin(), cores.end());
+    assigned_cores_.insert(cores.begin(), cores.end());
     held_by_task.cpu.reserved_cores = std::move(cores);
   }
 }

@@ -9,7 +9,6 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -17,6 +16,7 @@
 #include "core/model/host_ports.hpp"
 #include "core/model/job.hpp"
 #include "core/model/node.hpp"
+#include "core/state/exclusive_use.hpp"
 
 namespace core::scheduler {
 
@@ -30,11 +30,14 @@ std::int64_t mhz_per_core(const model::Node& node);
 /// The node must outlive it.
 class Holdings {
  public:
-  explicit Holdings(const model::Node& node);
+  explicit Holdings(const model::Node& node) : Holdings(node, {}) {}
+  Holdings(const model::Node& node, state::ExclusiveUse held);
 
   /// Takes what an allocation holds. Says what was held already: "reserved port collision: 8080", "cores" or
   /// "device oversubscribed".
   std::optional<std::string> add(const model::AllocatedResources& resources);
+  /// Releases what was added, or passed to the constructor.
+  void remove(const model::AllocatedResources& resources) { held_.remove(resources); }
   bool holds(const model::NodeDeviceGroup& group, std::string_view device_id) const;
 
   /// Why the group could not get its ports and cores here, as AllocMetric.dimension_exhausted has it
@@ -46,6 +49,7 @@ class Holdings {
   void assign(const model::TaskGroup& group, Rng& rng, model::AllocatedResources& resources);
 
  private:
+  std::optional<std::string> collision_of(const model::AllocatedResources& resources) const;
   /// A port that is asked for with `shares` is not held by those that share it, too.
   bool held(std::string_view address, std::int32_t port, bool shares = false) const;
   bool reserved(std::string_view address, std::int32_t port) const;
@@ -66,11 +70,12 @@ class Holdings {
 
   const model::Node* node_;
   using Ranges = std::vector<std::pair<std::int32_t, std::int32_t>>;
-  Ranges reserved_;                                             // on all addresses
-  std::map<std::string, Ranges, std::less<>> reserved_on_;      // by address: of the host network that has it
-  std::map<std::int32_t, std::vector<model::HostPort>> ports_;  // by number
-  std::set<std::uint16_t> cores_;
-  std::set<std::tuple<std::string, std::string, std::string>, std::less<>> devices_;  // ID, vendor and type
+  Ranges reserved_;                                         // on all addresses
+  std::map<std::string, Ranges, std::less<>> reserved_on_;  // by address: of the host network that has it
+  state::ExclusiveUse held_;
+  // What assign() has taken is kept apart, so that it does not copy the lists of `held_`.
+  std::multimap<std::int32_t, model::HostPort> assigned_ports_;  // by number
+  std::set<std::uint16_t> assigned_cores_;
 };
 
 /// Does the group ask for ports or cores at all?

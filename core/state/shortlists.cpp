@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/describe/compare.hpp"
 #include "core/model/host_ports.hpp"
 #include "core/model/serving.hpp"
 #include "core/model/volume_use.hpp"
@@ -13,12 +14,6 @@
 namespace core::state {
 namespace {
 
-bool holds_something_exclusive(const model::AllocatedResources& resources) {
-  return !model::host_ports_of(resources).empty() || std::ranges::any_of(resources.tasks, [](const auto& task) {
-    return !task.second.cpu.reserved_cores.empty() || !task.second.devices.empty();
-  });
-}
-
 NodeUse share_of(const Ref<model::Allocation>& alloc) {
   if (alloc == nullptr || alloc->client_terminal()) return {};
   const model::Capacity held = model::used_by(alloc->allocated_resources);
@@ -27,6 +22,14 @@ NodeUse share_of(const Ref<model::Allocation>& alloc) {
           .stopping = alloc->server_terminal() ? held : model::Capacity{},
           .exclusive = holds_something_exclusive(alloc->allocated_resources) ? 1 : 0,
           .successors = alloc->handover || replaces ? 1 : 0};
+}
+
+bool hold_the_same(const model::AllocatedResources& a, const model::AllocatedResources& b) {
+  const auto is_equal = [](const model::HostPort& one, const model::HostPort& other) {
+    return one.number == other.number && one.shares == other.shares && one.address == other.address;
+  };
+  return (a.tasks.is_shared_with(b.tasks) || describe::equal(a.tasks, b.tasks)) &&
+         std::ranges::equal(model::host_ports_of(a), model::host_ports_of(b), is_equal);
 }
 
 bool is_in_transition(const model::Allocation& alloc) {
@@ -110,10 +113,10 @@ NodeUse Shortlists::use_of(std::string_view node_id) const {
 void Shortlists::change(const Ref<model::Allocation>& before, const Ref<model::Allocation>& after) {
   const model::Allocation& latest = after != nullptr ? *after : *before;
   if (before != nullptr && before->node_id != latest.node_id) {
-    add_use(before->node_id, {}, share_of(before));
-    add_use(latest.node_id, share_of(after), {});
+    change_use(before->node_id, before, nullptr);
+    change_use(latest.node_id, nullptr, after);
   } else {
-    add_use(latest.node_id, share_of(after), share_of(before));
+    change_use(latest.node_id, before, after);
   }
   relist(allocs_in_transition_, latest.id, before, after, is_in_transition);
   relist(ended_allocs_, latest.id, before, after, [](const model::Allocation& one) { return one.client_terminal(); });
@@ -154,9 +157,17 @@ std::optional<std::uint64_t> Shortlists::oldest_live_alloc() const {
   return sorted_number(live_allocs_by_index_.begin()->key);
 }
 
-void Shortlists::add_use(const std::string& node_id, const NodeUse& more, const NodeUse& less) {
-  if (more == less) return;
+void Shortlists::change_use(const std::string& node_id, const Ref<model::Allocation>& before,
+                            const Ref<model::Allocation>& after) {
+  const NodeUse less = share_of(before);
+  const NodeUse more = share_of(after);
+  const bool keeps_held =
+      less.exclusive == more.exclusive &&
+      (more.exclusive == 0 || hold_the_same(before->allocated_resources, after->allocated_resources));
+  if (keeps_held && more == less) return;
   NodeUse& use = node_uses_.writable(node_id);
+  if (!keeps_held && less.exclusive != 0) use.held.remove(before->allocated_resources);
+  if (!keeps_held && more.exclusive != 0) use.held.add(after->allocated_resources);
   (use.used += more.used) -= less.used;
   (use.stopping += more.stopping) -= less.stopping;
   use.exclusive += more.exclusive - less.exclusive;

@@ -14,6 +14,7 @@
 #include "core/model/evaluation.hpp"
 #include "core/model/job.hpp"
 #include "core/model/node.hpp"
+#include "core/state/exclusive_use.hpp"
 #include "core/state/job_names.hpp"
 #include "core/state/packed_job.hpp"
 #include "core/state/persistent_map.hpp"
@@ -26,6 +27,7 @@ struct NodeUse {
   model::Capacity stopping;     // the part of `used` that stopped allocations hold
   std::int64_t exclusive = 0;   // how many hold a port, a core or a device
   std::int64_t successors = 0;  // how many are in a handover, or are pending and replace another
+  ExclusiveUse held{};
   friend bool operator==(const NodeUse&, const NodeUse&) = default;
 };
 
@@ -103,7 +105,8 @@ class Shortlists {
   friend bool operator==(const Shortlists&, const Shortlists&) = default;
 
  private:
-  void add_use(const std::string& node_id, const NodeUse& more, const NodeUse& less);
+  void change_use(const std::string& node_id, const Ref<model::Allocation>& before,
+                  const Ref<model::Allocation>& after);
   void add_totals(const model::Allocation& alloc, const GroupTotals& more, const GroupTotals& less);
   void count(const model::Evaluation& eval, std::int64_t more);
 

@@ -162,10 +162,12 @@ class Bench:
 
     def place(self):
         allocs, count = self.arguments.allocs, self.arguments.count
+        ports = [{"Label": f"port{number}"} for number in range(self.arguments.ports)]
         began = time.monotonic()
         for number in range(self.jobs):
             self.wait("tasks", lambda: number * count - self.load.last["tasks_running"] <= self.arguments.window, pause=0.02)
-            body = job(f"job-{number}", min(count, allocs - number * count), allocs / self.arguments.clients)
+            body = job(f"job-{number}", min(count, allocs - number * count), allocs / self.arguments.clients,
+                       Networks=[{"DynamicPorts": ports}] if ports else None)
             self.wait("a job's registration", lambda: self.servers[0].ask("PUT", "/v1/jobs", body, timeout=30)[0] == 200)
         self.wait("tasks", lambda: self.load.last["tasks_running"] >= allocs)
         self.wait("running allocations", lambda: self.allocs_running() >= allocs, pause=1)
@@ -279,6 +281,7 @@ def main(bench=Bench, description=__doc__, **defaults):
     parser.add_argument("--allocs", type=int, help="default: 20 for each client")
     parser.add_argument("--light", action="store_true", help="clients only report on their allocations: nomad-sim load -light")
     parser.add_argument("--count", type=int, default=1000, help="allocations of one job")
+    parser.add_argument("--ports", type=int, default=1, help="dynamic ports of each allocation")
     parser.add_argument("--window", type=int, default=20_000, help="the next job waits while more allocations are starting")
     parser.add_argument("--heartbeats", type=int, default=50, help="the servers' max_heartbeats_per_second")
     parser.add_argument("--idle", type=float, default=30, help="seconds of the phase in which nothing happens")
