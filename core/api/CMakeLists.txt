@@ -2,7 +2,7 @@
 add_library(core_api STATIC)
 target_sources(core_api
   PRIVATE
-    call.cpp computation.cpp costs.cpp creation_order.cpp cross_site.cpp needs.cpp page.cpp query.cpp router.cpp shapes.cpp table.cpp
+    call.cpp computation.cpp costs.cpp creation_order.cpp cross_site.cpp needs.cpp page.cpp query.cpp router.cpp shapes.cpp status_order.cpp table.cpp
     acl/acl_login.cpp acl/acl_methods.cpp acl/acl_policies.cpp acl/acl_shapes.cpp acl/acl_tokens.cpp acl/author.cpp acl/client_assertion.cpp acl/identity.cpp acl/login.cpp
     agent/agent.cpp agent/events.cpp agent/inspection.cpp agent/metric_labels.cpp agent/metrics.cpp agent/schedulers.cpp agent/ui.cpp
     allocs/alloc_health.cpp allocs/allocs.cpp allocs/client_fs.cpp allocs/client_tasks.cpp allocs/content_type.cpp allocs/identities.cpp allocs/task_events.cpp
@@ -21,7 +21,7 @@ target_sources(core_api
     search/filter.cpp search/filter_parse.cpp search/filter_value.cpp search/fuzzy_search.cpp search/row_order.cpp search/search.cpp
     variables/variable_access.cpp variables/variables.cpp variables/variables_write.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
-    admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp creation_order.hpp cross_site.hpp limits.hpp needs.hpp query.hpp read_ahead.hpp route.hpp routes.hpp page.hpp shape_builder.hpp shapes.hpp
+    admission.hpp api.hpp call.hpp catalogue.hpp costs.hpp creation_order.hpp cross_site.hpp limits.hpp needs.hpp query.hpp read_ahead.hpp route.hpp routes.hpp page.hpp shape_builder.hpp shapes.hpp status_order.hpp
     acl/acl_settings.hpp acl/acl_shapes.hpp acl/author.hpp acl/client_assertion.hpp acl/identity.hpp acl/login.hpp
     agent/events.hpp agent/inspection.hpp agent/metric_labels.hpp agent/metrics.hpp
     allocs/alloc_health.hpp allocs/content_type.hpp allocs/purged.hpp allocs/task_events.hpp

@@ -1,38 +1,17 @@
 #include "core/api/creation_order.hpp"
+#include "core/api/status_order.hpp"
 
-#include <algorithm>
 #include <cstdint>
 #include <optional>
-#include <ranges>
 #include <set>
 #include <string>
-#include <vector>
 
 namespace core::api {
 namespace {
 
 using Creation = state::Shortlists::Counts::Entry;
-using CreationVisit = base::FunctionRef<bool(const Creation*)>;
 
 constexpr std::uint64_t no_creation_index = ~std::uint64_t{0};
-
-/// Visits the entries with an index of at most `last`, from the highest down. The map has only a forward iterator, so
-/// this reads ranges of indexes that double in width.
-void each_creation_back(const state::Shortlists::Counts& created, std::uint64_t last, std::uint64_t newest,
-                        CreationVisit visit) {
-  std::vector<const Creation*> range;
-  range.reserve(64);
-  for (std::uint64_t width = 32;; width = std::max(width, 2 * width)) {
-    const std::uint64_t top = std::min(last, newest);
-    const std::uint64_t first = top - std::min(top, width);
-    range.clear();
-    for (auto it = created.lower_bound(state::sortable(first)); !it.at_end() && state::sorted_number(it->key) <= last;
-         ++it)
-      range.push_back(&*it);
-    if (!std::ranges::all_of(range | std::views::reverse, visit) || first == 0) return;
-    last = first - 1;
-  }
-}
 
 }  // namespace
 
@@ -63,7 +42,7 @@ void offer_jobs_by_creation(const Call& call, const state::Shortlists::Counts& c
     }
     return call.budget.spend(0);
   };
-  if (is_reversed) return each_creation_back(created, token, call.state().index(), visit);
+  if (is_reversed) return each_creation_back(created, "", token, call.state().index(), visit);
   auto it = created.lower_bound(state::sortable(token == no_creation_index ? 0 : token));
   while (!it.at_end() && visit(&*it)) ++it;
 }

@@ -97,6 +97,11 @@ std::string Page::first_key(char separator) const {
   return state::pair_key(token.substr(0, at), token.substr(at + 1));
 }
 
+bool Page::is_sorted_with_only(RowFilter::ComparisonTest passes) const {
+  const auto is_simple = [&](const RowFilter& one) { return one.compares_only(passes); };
+  return sort_ && std::ranges::all_of(sort_->first(), is_simple) && (!filter_ || is_simple(*filter_));
+}
+
 bool Page::is_visible(const model::Variable& row) {
   return spend_on_row(call_->budget) && may_use_variable(*call_, "list", row.namespace_, row.path);
 }
@@ -140,14 +145,15 @@ bool Page::has_place_for(const Place& place) {
 }
 
 // `filtered` is null for a row without a shape.
-void Page::take(Entry entry, const describe::JsonShape* filtered) {
+void Page::take(Entry entry, const describe::JsonShape* filtered, const boost::json::value* brief) {
   if (is_in_given_order()) skips_ = false;
   boost::json::value tree;
-  if (filtered == nullptr && (filter_ || visits_all_rows())) {
+  if (filtered == nullptr && brief == nullptr && (filter_ || visits_all_rows())) {
     tree = entry.built->make();
     spend_on_json(call_->budget, tree, false);
   }
-  const auto row = filtered == nullptr ? describe::view_of(tree) : describe::JsonView{filtered, entry.shown.at};
+  const auto row = filtered == nullptr ? describe::view_of(brief != nullptr ? *brief : tree)
+                                       : describe::JsonView{filtered, entry.shown.at};
   if (filter_) {
     auto said = filter_->matches(row, call_->view.state(), call_->budget);
     if (!said) {
@@ -170,11 +176,11 @@ void Page::take(Entry entry, const describe::JsonShape* filtered) {
   write(entry);
 }
 
-void Page::take_built(const Place& place, std::function<boost::json::value()> make) {
+void Page::take_built(const Place& place, std::function<boost::json::value()> make, const boost::json::value* brief) {
   auto built =
       std::make_unique<Built>(Built{std::string(place.key.namespace_), std::string(place.key.id), std::move(make)});
   const Place own{{built->namespace_, built->id}, place.index};
-  take({own, {}, std::move(built)}, nullptr);
+  take({own, {}, std::move(built)}, nullptr, brief);
 }
 
 std::optional<std::string> Page::rank_or_count(Entry entry, describe::JsonView row) {
@@ -199,7 +205,7 @@ std::optional<std::string> Page::rank_or_count(Entry entry, describe::JsonView r
 
 void Page::keep(Entry entry) {
   const auto in_order = [this](const Entry& a, const Entry& b) { return sorts_before(a, b); };
-  const bool replaces = per_page_ != 0 && kept_.size() > offset_ && kept_.size() - offset_ > per_page_;
+  const bool replaces = ends_within(kept_.size());
   if (replaces && !sorts_before(entry, kept_.front())) return;
   call_->budget.spend(kept_row_cost.steps, replaces ? 0 : kept_row_cost.bytes + entry.rank.size());
   if (replaces) {

@@ -93,6 +93,21 @@ class Page {
     if (has_place_for({key, index}) && is_visible(row)) take_built({key, index}, std::move(make));
     return !is_complete_;
   }
+  /// The same if the row's JSON is costly. `brief` has the fields that the filter and the order read.
+  template <class Row>
+  bool add_brief(const Row& row, Key key, std::uint64_t index, const boost::json::value& brief,
+                 std::function<boost::json::value()> make) {
+    if (has_place_for({key, index}) && is_visible(row)) take_built({key, index}, std::move(make), &brief);
+    return !is_complete_;
+  }
+  /// Whether the list is sorted, and `filter` and `sort_first` consist of comparisons that pass this test.
+  bool is_sorted_with_only(RowFilter::ComparisonTest passes) const;
+  /// Of a sorted list: whether so many rows are more than this page and those before it hold.
+  bool ends_within(std::uint64_t rows) const { return per_page_ != 0 && rows > offset_ && rows - offset_ > per_page_; }
+  /// Of a sorted list: how many rows have matched the filter so far.
+  std::uint64_t total() const { return total_; }
+  /// Counts rows that match the filter, but are not offered because they sort after the page.
+  void add_to_total(std::uint64_t rows) { total_ += rows; }
   /// Returns false if a row with this key and index can never be on the page.
   bool wants(Key key, std::uint64_t index) { return has_place_for({key, index}); }
   /// Whether the rows may be offered from the highest index down instead, starting at first_index().
@@ -143,8 +158,9 @@ class Page {
   bool comes_before(const Place& a, const Place& b) const;
   bool is_before_token(const Place& place) const;
   bool has_place_for(const Place& place);
-  void take(Entry entry, const describe::JsonShape* filtered);
-  void take_built(const Place& place, std::function<boost::json::value()> make);
+  void take(Entry entry, const describe::JsonShape* filtered, const boost::json::value* brief = nullptr);
+  void take_built(const Place& place, std::function<boost::json::value()> make,
+                  const boost::json::value* brief = nullptr);
   /// Applies `sort_` or `count_by_` to a row. Returns an error message if the row lacks a field that they name.
   std::optional<std::string> rank_or_count(Entry entry, describe::JsonView row);
   void keep(Entry entry);

@@ -44,6 +44,9 @@ GroupTotals totals_of(const Ref<model::Allocation>& alloc) {
   if (alloc->client_status == model::ClientStatus::failed || alloc->client_status == model::ClientStatus::lost)
     return {.others = 1};
   if (alloc->server_terminal()) return {};
+  if (alloc->client_status == model::ClientStatus::pending && alloc->task_states.empty() && alloc->job != nullptr &&
+      alloc->previous_allocation.empty() && !alloc->health())
+    return {.others = 1, .unreported = 1};
   const auto is_calm = [](const auto& task) {
     return task.second.restarts == 0 && !task.second.failed && task.second.state != model::TaskRunState::pending;
   };
@@ -80,6 +83,21 @@ bool have_same_creation(const Ref<Row>& a, const Ref<Row>& b) {
          a->namespace_ == b->namespace_;
 }
 
+template <class Row>
+void count_status(StatusCounts& counts, const Row& row, char status, std::int64_t more) {
+  add_count(counts.by_namespace, status + row.namespace_, more);
+  add_count(counts.by_creation, status + sortable(row.create_index), more);
+}
+
+template <class Row>
+void change_status(StatusCounts& counts, const Ref<Row>& before, const Ref<Row>& after) {
+  const char from = before != nullptr ? status_class(*before) : '\0';
+  const char to = after != nullptr ? status_class(*after) : '\0';
+  if (from == to && have_same_creation(before, after)) return;
+  if (after != nullptr) count_status(counts, *after, to, 1);
+  if (before != nullptr) count_status(counts, *before, from, -1);
+}
+
 /// Lists the row under `key` for as long as `belongs` holds.
 template <class T, class Belongs>
 void relist(Shortlists::List<T>& list, const std::string& key, const Ref<T>& before, const Ref<T>& after,
@@ -91,6 +109,15 @@ void relist(Shortlists::List<T>& list, const std::string& key, const Ref<T>& bef
 }
 
 }  // namespace
+
+char status_class(const model::Allocation& alloc) {
+  // Only an allocation that should run can serve, so two of the values share three bits.
+  static_assert(boost::mp11::mp_size<boost::describe::describe_enumerators<model::Serving>>::value <= 6);
+  const unsigned desired = alloc.server_terminal() ? 5 + static_cast<unsigned>(alloc.desired_status)
+                                                   : static_cast<unsigned>(model::serving_if_reachable(alloc));
+  return static_cast<char>(static_cast<unsigned>(alloc.client_status) << 4U | desired << 1U |
+                           (alloc.next_allocation.empty() ? 0U : 1U));
+}
 
 std::string change_key(std::uint64_t modify_index) {
   std::string key(change_key_size, '\0');
@@ -124,6 +151,7 @@ void Shortlists::change(const Ref<model::Allocation>& before, const Ref<model::A
          [](const model::Allocation& one) { return one.client_description == alloc_not_moved; });
   if (after != nullptr && after->client_terminal()) add_count(ended_by_eval_, after->eval_id, 1);
   if (before != nullptr && before->client_terminal()) add_count(ended_by_eval_, before->eval_id, -1);
+  change_status(allocs_by_status_, before, after);
 
   // Most changes are a client's reports, which move the allocation in few totals or in none.
   const bool stays = have_same_creation(before, after);
@@ -149,6 +177,7 @@ void Shortlists::add_totals(const model::Allocation& alloc, const GroupTotals& m
   GroupTotals& totals = group_totals_.writable(key);
   totals.steady += more.steady - less.steady;
   totals.others += more.others - less.others;
+  totals.unreported += more.unreported - less.unreported;
   if (totals == GroupTotals{}) group_totals_.erase(key);
 }
 
@@ -181,6 +210,7 @@ void Shortlists::change(const Ref<model::Evaluation>& before, const Ref<model::E
   relist(retry_evals_, (after != nullptr ? after : before)->id, before, after, [](const model::Evaluation& eval) {
     return eval.status == model::EvalStatus::pending && eval.triggered_by == model::EvalTrigger::failed_follow_up;
   });
+  change_status(evals_by_status_, before, after);
   if (have_same_creation(before, after)) return;
   if (after != nullptr) count(*after, 1);
   if (before != nullptr) count(*before, -1);
@@ -200,8 +230,14 @@ void Shortlists::count(const model::Deployment& deployment, std::int64_t more) {
 }
 
 void Shortlists::count_cold(const JobRows& rows, std::int64_t more) {
-  for (const auto& eval : rows.evals) count(*eval, more);
-  for (const auto& alloc : rows.allocs) add_count(allocs_by_creation_, creation_key(*alloc), more);
+  for (const auto& eval : rows.evals) {
+    count(*eval, more);
+    count_status(evals_by_status_, *eval, status_class(*eval), more);
+  }
+  for (const auto& alloc : rows.allocs) {
+    add_count(allocs_by_creation_, creation_key(*alloc), more);
+    count_status(allocs_by_status_, *alloc, status_class(*alloc), more);
+  }
 }
 
 void Shortlists::change(const Ref<model::Job>& before, const Ref<model::Job>& after) {

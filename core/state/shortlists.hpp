@@ -36,7 +36,20 @@ struct GroupTotals {
   /// How many serve if their nodes are reachable, have never restarted, and are healthy or of no deployment.
   std::int64_t steady = 0;
   std::int64_t others = 0;
+  std::int64_t unreported = 0;  // the part of `others` that replaces nothing, and that no client has reported on yet
   friend bool operator==(const GroupTotals&, const GroupTotals&) = default;
+};
+
+/// One byte that is equal for allocations with the same client status, desired status and serving_if_reachable(), if
+/// both have a successor or neither has.
+char status_class(const model::Allocation& alloc);
+inline char status_class(const model::Evaluation& eval) { return static_cast<char>(eval.status); }
+
+/// Counts of a table's rows, including cold ones. Each key begins with the rows' status_class(). No count is zero.
+struct StatusCounts {
+  PersistentMap<std::int64_t> by_namespace;
+  PersistentMap<std::int64_t> by_creation;  // by sortable(create index), so the allocations of a plan share entries
+  friend bool operator==(const StatusCounts&, const StatusCounts&) = default;
 };
 
 class Shortlists {
@@ -75,6 +88,8 @@ class Shortlists {
   const Counts& allocs_by_creation() const { return allocs_by_creation_; }
   const Counts& evals_by_creation() const { return evals_by_creation_; }
   const Counts& deployments_by_creation() const { return deployments_by_creation_; }
+  const StatusCounts& allocs_by_status() const { return allocs_by_status_; }
+  const StatusCounts& evals_by_status() const { return evals_by_status_; }
   /// Includes cold evaluations.
   const Counts& evals_by_namespace() const { return evals_by_namespace_; }
   /// The lowest create index of the allocations that have not ended on their client.
@@ -126,6 +141,8 @@ class Shortlists {
   Counts allocs_by_creation_;
   Counts evals_by_creation_;
   Counts deployments_by_creation_;
+  StatusCounts allocs_by_status_;
+  StatusCounts evals_by_status_;
   Counts evals_by_namespace_;
   Counts live_allocs_by_index_;
   List<model::Allocation> unmoved_allocs_;

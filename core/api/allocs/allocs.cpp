@@ -6,6 +6,7 @@
 #include "core/api/jobs/payload.hpp"
 #include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
+#include "core/api/status_order.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -31,6 +32,7 @@ Outcome allocations_list(Call& call) {
   const std::uint64_t newest = health.index(call.state().table_index(Table::allocs));
   return read_from_zero(call, newest, health.watched({prefix(watch::alloc(wanted))}), [&] {
     const Page::Shapes shapes{health.stub(resources, *task_states), health.whole()};
+    if (offer_allocs_by_status(call, *page, shapes)) return page->answer(call);
     if (wants_page_by_creation(call)) {
       const auto offer = [&](const state::State& state, std::string_view namespace_, std::string_view job_id) {
         std::int64_t rows = 0;

@@ -9,6 +9,7 @@
 #include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
+#include "core/api/status_order.hpp"
 #include "core/state/shortlists.hpp"
 #include "core/state/watch.hpp"
 
@@ -71,6 +72,7 @@ Outcome evaluations_list(Call& call) {
   if (!page) return page.error();
   return read_from_zero(call, call.state().table_index(Table::evals), {prefix(watch::eval(id_prefix(call)))}, [&] {
     const Page::Shapes shapes{eval_shape(), eval_shape()};
+    if (selects_all_evals(call) && offer_evals_by_status(call, *page, shapes)) return page->answer(call);
     if (wants_page_by_creation(call) && selects_all_evals(call)) {
       const auto offer = [&](const state::State& state, std::string_view namespace_, std::string_view job_id) {
         std::int64_t rows = 0;

@@ -35,13 +35,16 @@ bool is_starting(const model::Allocation& alloc, model::Serving serving) {
 bool is_unstable(const Problem& problem) { return problem.kind == "restarts" && problem.facts.failures > 1; }
 bool is_revert(const Problem& problem) { return problem.kind == "reverted"; }
 
+/// `word_only` may leave out warnings that do not change JobHealth::health.
+enum class HealthDetail { all, word_only };
+
 class Diagnosis {
  public:
   Diagnosis(const Call& call, const model::Job& job, ClusterFacts& cluster)
       : call_(call), job_(job), cluster_(cluster), deployment_(own_deployment()), judge_(call, cluster, deployment_) {}
 
-  JobHealth run() && {
-    if (!count_from_totals()) count_allocs();
+  JobHealth run(HealthDetail detail) && {
+    if (!count_from_totals(detail)) count_allocs();
     find_unplaced();
     find_failed_evaluation();
     if (deployment_ != nullptr)
@@ -76,20 +79,26 @@ class Diagnosis {
 
   // Counts without reading an allocation if none can have a problem. Returns false if one may, or if there are so few
   // that reading them costs less than looking at the nodes.
-  bool count_from_totals() {
+  bool count_from_totals(HealthDetail detail) {
     constexpr std::int64_t min_allocs = 16;
     const std::string prefix = state::pair_key(state::job_key(job_.namespace_, job_.id), "");
     std::map<std::string_view, GroupCounts> groups;
     std::int64_t steady = 0;
+    std::int64_t starting = 0;
     for (auto it = call_.state().shortlists().group_totals().lower_bound(prefix);
          !it.at_end() && it->key.starts_with(prefix); ++it) {
-      if (it->value.others != 0 || !spend_on_row(call_.budget)) return false;
+      // The worst that an unreported allocation can have is the warning of a slow start.
+      if (it->value.others != (detail == HealthDetail::word_only ? it->value.unreported : 0) ||
+          !spend_on_row(call_.budget))
+        return false;
       const std::string_view rest = std::string_view(it->key).substr(prefix.size());
       if (state::sorted_number(rest) != job_.create_index) continue;
-      groups[rest.substr(sizeof job_.create_index)] = {.counted = it->value.steady, .serving = it->value.steady};
+      groups[rest.substr(sizeof job_.create_index)] = {.counted = it->value.steady + it->value.others,
+                                                       .serving = it->value.steady};
       steady += it->value.steady;
+      starting += it->value.others;
     }
-    if (steady < min_allocs) return false;
+    if (detail == HealthDetail::all ? steady < min_allocs : steady + starting == 0) return false;
     // To explain a shortage, find_unplaced() needs the index of the newest allocation.
     const auto summary = call_.state().job_summary(job_.namespace_, job_.id);
     const auto has_queued = [](const auto& group) { return group.second.queued > 0; };
@@ -99,6 +108,7 @@ class Diagnosis {
       return false;
     groups_ = std::move(groups);
     out_.running = out_.serving = steady;
+    out_.starting = starting;
     return true;
   }
 
@@ -349,6 +359,18 @@ void take_gate(const Call& call, const model::Job& job, const model::JobGate& ga
   out.problems.back().is_critical = gate.blocks();
 }
 
+JobHealth judge_job(const Call& call, const model::Job& job, ClusterFacts& cluster, HealthDetail detail) {
+  if (job.stop) return {.health = "stopped", .label = "stopped"};
+  JobHealth out = has_children(job) ? parent_health(call, job, cluster) : Diagnosis(call, job, cluster).run(detail);
+  if (const auto gate = state::gate_of(call.state(), job)) take_gate(call, job, *gate, out);
+  if (!state::is_held(call.state(), job)) return out;
+  out.label = out.health = "held";
+  out.problems.push_back(job_problem(job, "held", "Job is held",
+                                     "No allocations or child jobs start until the job is released.", job.submit_time));
+  out.problems.back().is_critical = false;
+  return out;
+}
+
 }  // namespace
 
 JobHealth job_health(const Call& call, const model::Job& job) {
@@ -357,15 +379,11 @@ JobHealth job_health(const Call& call, const model::Job& job) {
 }
 
 JobHealth job_health(const Call& call, const model::Job& job, ClusterFacts& cluster) {
-  if (job.stop) return {.health = "stopped", .label = "stopped"};
-  JobHealth out = has_children(job) ? parent_health(call, job, cluster) : Diagnosis(call, job, cluster).run();
-  if (const auto gate = state::gate_of(call.state(), job)) take_gate(call, job, *gate, out);
-  if (!state::is_held(call.state(), job)) return out;
-  out.label = out.health = "held";
-  out.problems.push_back(job_problem(job, "held", "Job is held",
-                                     "No allocations or child jobs start until the job is released.", job.submit_time));
-  out.problems.back().is_critical = false;
-  return out;
+  return judge_job(call, job, cluster, HealthDetail::all);
+}
+
+std::string_view health_word(const Call& call, const model::Job& job, ClusterFacts& cluster) {
+  return has_completed_cleanly(call, job) ? "complete" : judge_job(call, job, cluster, HealthDetail::word_only).health;
 }
 
 bool has_completed_cleanly(const Call& call, const model::Job& job) {

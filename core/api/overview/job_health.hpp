@@ -42,6 +42,8 @@ struct JobHealth {
 JobHealth job_health(const Call& call, const model::Job& job);
 /// The same, for a request that judges many jobs.
 JobHealth job_health(const Call& call, const model::Job& job, ClusterFacts& cluster);
+/// Returns only JobHealth::health, which mostly follows from totals. For a request that judges all jobs.
+std::string_view health_word(const Call& call, const model::Job& job, ClusterFacts& cluster);
 
 /// Whether the job's summary alone shows that its health is "complete", without a problem.
 bool has_completed_cleanly(const Call& call, const model::Job& job);

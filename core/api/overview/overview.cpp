@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <boost/json/array.hpp>
+#include <ranges>
 
 #include "core/api/overview/activity.hpp"
 #include "core/api/overview/job_health.hpp"
@@ -149,6 +150,39 @@ json::value job_health_json(const Call& call, const model::Job& job, ClusterFact
   return out;
 }
 
+/// Stands in for job_health_json() while a list is filtered and sorted, if that reads no other fields.
+class BriefJob {
+ public:
+  BriefJob(const Call& call, const Page& page) {
+    const auto has = [&](std::string_view field) {
+      needs_health_ = needs_health_ || field == "Health";
+      return row_.get_object().contains(field);
+    };
+    is_enough_ = page.is_sorted_with_only([&](const Filter::Expression& one) { return has(one.selector.front()); });
+    const std::string sort = call.query.get("sort");
+    for (const auto part : std::views::split(sort, ',')) {
+      const std::string_view term(part.begin(), part.end());
+      is_enough_ = is_enough_ && has(term.substr(term.starts_with('-') ? 1 : 0));
+    }
+  }
+
+  bool is_enough() const { return is_enough_; }
+  /// Valid until the next call.
+  const json::value& of(const Call& call, const model::Job& job, ClusterFacts& cluster) {
+    json::object& row = row_.get_object();
+    row["ID"] = job.id;
+    row["CreateIndex"] = job.create_index;
+    row["SubmitTime"] = job.submit_time;
+    if (needs_health_) row["Health"] = health_word(call, job, cluster);
+    return row_;
+  }
+
+ private:
+  json::value row_ = json::object{{"ID", ""}, {"CreateIndex", 0}, {"SubmitTime", 0}, {"Health", ""}};
+  bool is_enough_ = false;
+  bool needs_health_ = false;
+};
+
 class JobSelection {
  public:
   JobSelection(const Call& call, ClusterFacts& cluster)
@@ -172,7 +206,8 @@ class JobSelection {
       return false;
     if (!search_.empty() && !matches(job.id) && !matches(job.name)) return false;
     if (health_.empty() && cause_.empty()) return true;
-    const JobHealth health = job_health(call_, job, cluster_);
+    const JobHealth health =
+        cause_.empty() ? JobHealth{.health = health_word(call_, job, cluster_)} : job_health(call_, job, cluster_);
     const auto has_cause = [&](const Problem& problem) { return cause_id(problem.root_key) == cause_; };
     if (!cause_.empty() && std::ranges::none_of(health.problems, has_cause)) return false;
     return health_.empty() ||
@@ -216,6 +251,7 @@ Outcome jobs_health(Call& call) {
   if (!page) return page.error();
   ClusterFacts cluster(call);
   const JobSelection selection(call, cluster);
+  BriefJob brief(call, *page);
   return read_whole_state(call, [&](std::uint64_t /*index*/) {
     call.state().jobs_from(
         call.namespace_(), selection.id_prefix(),
@@ -223,8 +259,10 @@ Outcome jobs_health(Call& call) {
           // A comma sorts before every character allowed in a namespace name, so the page keys have the same order as
           // the jobs table.
           if (!call.is_listed(job->namespace_) || !selection.contains(*job)) return !call.budget.is_used_up();
-          return page->add(*job, job->namespace_ + "," + job->id, job->create_index,
-                           [&call, &cluster, job] { return job_health_json(call, *job, cluster); });
+          const std::string key = job->namespace_ + "," + job->id;
+          const auto make = [&call, &cluster, job] { return job_health_json(call, *job, cluster); };
+          if (!brief.is_enough()) return page->add(*job, key, job->create_index, make);
+          return page->add_brief(*job, key, job->create_index, brief.of(call, *job, cluster), make);
         },
         page->first_key(','));
     return page->answer(call);

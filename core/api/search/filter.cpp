@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 #include <re2/re2.h>
+#include <algorithm>
 
 #include "core/api/costs.hpp"
 #include "core/api/query.hpp"
@@ -236,6 +237,13 @@ class Evaluation {
   base::Budget& budget_;
 };
 
+bool all_comparisons_pass(const Filter::Expression& one, RowFilter::ComparisonTest passes) {
+  using Kind = Filter::Expression::Kind;
+  if (one.kind == Kind::match) return passes(one);
+  return (one.kind == Kind::all_of || one.kind == Kind::any_of) &&
+         std::ranges::all_of(one.parts, [&](const auto& part) { return all_comparisons_pass(part, passes); });
+}
+
 }  // namespace
 
 std::expected<bool, std::string> Filter::matches(const json::value& object, base::Budget& budget) const {
@@ -245,5 +253,7 @@ std::expected<bool, std::string> Filter::matches(const json::value& object, base
 std::expected<bool, std::string> RowFilter::matches(describe::JsonView row, const void* context, base::Budget& budget) {
   return Evaluation(row, context, budget).evaluate(root_, nullptr);
 }
+
+bool RowFilter::compares_only(ComparisonTest passes) const { return all_comparisons_pass(root_, passes); }
 
 }  // namespace core::api

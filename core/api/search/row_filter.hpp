@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/api/search/filter_expression.hpp"
+#include "core/base/function_ref.hpp"
 #include "core/describe/json_shape.hpp"
 
 namespace core::api {
@@ -20,6 +21,10 @@ class RowFilter {
   /// Equivalent to Filter::matches on the row's JSON, except that the row's empty fields exist even if JSON omits them.
   /// `context` is passed to the shape's getters.
   std::expected<bool, std::string> matches(describe::JsonView row, const void* context, base::Budget& budget);
+
+  using ComparisonTest = base::FunctionRef<bool(const Filter::Expression&)>;
+  /// Whether the filter consists of comparisons that pass this test. One with `any` or `all` does not.
+  bool compares_only(ComparisonTest passes) const;
 
  private:
   explicit RowFilter(Filter::Expression root) : root_(std::move(root)) {}

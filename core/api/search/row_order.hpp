@@ -48,6 +48,8 @@ class RowOrder {
 
   /// Returns bytes whose order is that of the rows. Rows may have equal ranks.
   std::expected<std::string, std::string> rank(describe::JsonView row, const void* context, base::Budget& budget);
+  /// The filters of `sort_first`.
+  const std::vector<RowFilter>& first() const { return first_; }
 
  private:
   struct Term {

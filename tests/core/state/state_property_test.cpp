@@ -370,6 +370,8 @@ RC_GTEST_PROP(StateProperty, ShortlistsAgreeWithTheRows, ()) {
   RC_ASSERT((cold.shortlists().allocs_by_creation() == expected.allocs_by_creation()));
   RC_ASSERT((cold.shortlists().evals_by_creation() == expected.evals_by_creation()));
   RC_ASSERT((cold.shortlists().evals_by_namespace() == expected.evals_by_namespace()));
+  RC_ASSERT((cold.shortlists().allocs_by_status() == expected.allocs_by_status()));
+  RC_ASSERT((cold.shortlists().evals_by_status() == expected.evals_by_status()));
   const State unpacked = cold.with_dead_jobs_cold(false);  // its rows are new objects, which lists compare by address
   RC_ASSERT((unpacked.shortlists() == lists_of_rows(unpacked)));
   for (int i = 0; i < 4; ++i) {

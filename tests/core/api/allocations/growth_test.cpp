@@ -17,6 +17,15 @@
 namespace core::api::tests {
 namespace {
 
+// The lists of the web UI.
+constexpr const char* sorted_allocs =
+    R"(/v1/allocations?namespace=*&health=true&sort=-CreateIndex,Name&sort_first=DesiredStatus=="run"+and+)"
+    R"(NextAllocation==""+and+ClientStatus!="complete"+and+Serving!="serving"&sort_first=ClientStatus=="running")";
+constexpr const char* sorted_evals =
+    R"(/v1/evaluations?sort=-CreateIndex&sort_first=Status=="blocked"+or+Status=="failed")";
+constexpr const char* sorted_jobs =
+    R"(/v1/jobs/health?sort=ID&sort_first=Health=="failing"&sort_first=Health=="degraded")";
+
 class ReadGrowth : public Api {
  protected:
   void SetUp() override { fill(); }
@@ -60,6 +69,20 @@ class ReadGrowth : public Api {
     return work.steps();
   }
   boost::json::value read(const std::string& target) { return boost::json::parse(get(target).body); }
+  /// Pages of a sorted list have the rows and the total of `whole`, which is answered by a scan.
+  void expect_pages_of(const std::string& list, const std::string& whole) {
+    const boost::json::array expected = read(whole).as_array();
+    boost::json::array all;
+    for (std::optional<std::string> token = ""; token;) {
+      const Answer page = get(list + "&per_page=4&next_token=" + *token);
+      EXPECT_EQ(page.headers.at("X-Nomad-Total"), std::to_string(expected.size())) << list;
+      const boost::json::value rows = boost::json::parse(page.body);
+      all.insert(all.end(), rows.as_array().begin(), rows.as_array().end());
+      const auto next = page.headers.find("X-Nomad-NextToken");
+      token = next != page.headers.end() ? std::optional(next->second) : std::nullopt;
+    }
+    EXPECT_TRUE(all == expected) << list;
+  }
 
   std::string last_alloc;
 
@@ -95,6 +118,56 @@ TEST_F(ReadGrowth, PagesInCreationOrderAddUpToTheList) {
       token = next != page.headers.end() ? std::optional(next->second) : std::nullopt;
     }
     EXPECT_EQ(all, read(list).as_array()) << list;
+  }
+}
+
+TEST_F(ReadGrowth, APageSortedByStatusReadsNoOtherJobs) {
+  const std::string page = "&per_page=5";
+  const std::string targets[] = {sorted_allocs + page, sorted_allocs + page + "&next_token=5",
+                                 sorted_allocs + page + "&filter=ClientStatus==failed", sorted_evals + page};
+  add_jobs(20, 5);
+  std::vector<std::uint64_t> of_few;
+  for (const std::string& target : targets) of_few.push_back(steps_of(target));
+  add_jobs(180, 5);
+  for (std::size_t at = 0; at < of_few.size(); ++at)
+    EXPECT_LE(steps_of(targets[at]), of_few[at] * 6 / 5) << targets[at];
+}
+
+TEST_F(ReadGrowth, TheSortedListOfJobsReadsNoAllocationOutsideItsPage) {
+  const std::string target = std::string(sorted_jobs) + "&per_page=1";
+  add_jobs(20, 1);
+  const std::uint64_t of_few = steps_of(target);
+  for (int job = 1; job < 20; ++job) add_allocs(fmt::format("app-{:04}", job), 9);
+  EXPECT_LE(steps_of(target), of_few);
+}
+
+TEST_F(ReadGrowth, SortedPagesAddUpToTheList) {
+  const std::string first_node = view.own_node->id;
+  add_jobs(4, 3);
+  view.own_node->id = rng.uuid();
+  ASSERT_EQ(apply(state::RegisterNode{.node = *view.own_node}).error, "");
+  apply(state::UpdateNodeStatus{view.own_node->id, model::NodeStatus::ready, std::nullopt, {}, now.wall});
+  add_jobs(8, 3);
+  add_allocs("app-0002", 4);
+  state::UpdateAllocsFromClient reports{{}, {}, now.wall};
+  view.held.allocs("", [&](const state::Ref<model::Allocation>& stored) {
+    model::Allocation& alloc = reports.allocs.emplace_back(*stored);
+    const std::size_t turn = reports.allocs.size() % 7;
+    if (turn == 0) alloc.client_status = model::ClientStatus::failed;
+    if (turn == 1) alloc.client_status = model::ClientStatus::complete;
+    if (turn == 2) alloc.unhealthy_checks = {{"api", "alive", false}};
+    return true;
+  });
+  ASSERT_EQ(apply(reports).error, "");
+  const std::string allocs = sorted_allocs;
+  for (const auto status : {model::NodeStatus::ready, model::NodeStatus::down}) {
+    apply(state::UpdateNodeStatus{first_node, status, std::nullopt, {}, now.wall});
+    for (const std::string& list :
+         std::vector<std::string>{allocs, allocs + "&filter=Serving==serving", allocs + "&filter=ClientStatus!=running",
+                                  allocs + R"(&filter=JobID=="app-0002")", "/v1/allocations?sort=CreateIndex",
+                                  "/v1/allocations?sort=CreateIndex&namespace=other", sorted_evals})
+      expect_pages_of(list, list);
+    expect_pages_of(sorted_jobs, std::string(sorted_jobs) + "&filter=Label!=none");
   }
 }
 
