@@ -1,4 +1,4 @@
-// The only file that knows spdlog, which brings the queue and its thread: a terminal or a pipe that takes
+// The only file that knows spdlog. Lines go through a queue to a thread, because a terminal or a pipe that takes
 // nothing must not hold the agent up.
 #include "io-real/loop/log_sink.hpp"
 
@@ -10,15 +10,17 @@
 #include <atomic>
 #include <cerrno>
 #include <chrono>
+#include <condition_variable>
 #include <cstdlib>
+#include <deque>
 #include <future>
+#include <mutex>
 #include <string_view>
 #include <thread>
 #include <utility>
 #include <vector>
 
-#include <spdlog/async_logger.h>
-#include <spdlog/details/thread_pool.h>
+#include <spdlog/logger.h>
 #include <spdlog/sinks/base_sink.h>
 
 #include "io-real/clock/clock.hpp"
@@ -123,32 +125,75 @@ std::string_view journal_priority(world::LogLevel level) {
   return level == error ? "<3>" : level == warn ? "<4>" : level == info ? "<6>" : "<7>";
 }
 
+// spdlog's own queue constructs all its entries in advance, which takes 3 MiB.
+class LineQueue {
+ public:
+  struct Line {
+    spdlog::log_clock::time_point time;
+    spdlog::level::level_enum level = raw;
+    std::string text;
+  };
+
+  void push(Line line) {
+    std::unique_lock lock(mutex_);
+    if (lines_.size() == queued_lines) lines_.pop_front();
+    lines_.push_back(std::move(line));
+    lock.unlock();
+    changed_.notify_one();
+  }
+
+  void close() {
+    const std::lock_guard lock(mutex_);
+    is_closed_ = true;
+    changed_.notify_one();
+  }
+
+  /// Waits for a line. Returns nullopt once the queue is closed and empty.
+  std::optional<Line> pop() {
+    std::unique_lock lock(mutex_);
+    changed_.wait(lock, [this] { return is_closed_ || !lines_.empty(); });
+    if (lines_.empty()) return std::nullopt;
+    Line line = std::move(lines_.front());
+    lines_.pop_front();
+    return line;
+  }
+
+  /// Returns once the queue is closed and empty.
+  void write_to(std::vector<spdlog::sink_ptr> sinks) {
+    spdlog::logger logger("nomad", sinks.begin(), sinks.end());
+    logger.set_level(spdlog::level::trace);
+    while (const auto line = pop()) logger.log(line->time, spdlog::source_loc{}, line->level, line->text);
+  }
+
+ private:
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  std::deque<Line> lines_;
+  bool is_closed_ = false;
+};
+
 struct LogSink::Impl {
-  explicit Impl(std::vector<spdlog::sink_ptr> sinks)
-      : pool(start_pool()),
-        logger(std::make_shared<spdlog::async_logger>("nomad", sinks.begin(), sinks.end(), pool,
-                                                      spdlog::async_overflow_policy::overrun_oldest)) {
-    logger->set_level(spdlog::level::trace);
-  }
-  // Its thread writes out what is queued and is joined, unless nobody takes the lines: then it is left behind, with the
-  // sinks, which belong to the queued lines too.
-  ~Impl() {
-    std::promise<void> written;
-    const auto done = written.get_future();
-    std::thread([last = std::move(pool), written = std::move(written)]() mutable {
-      last.reset();
-      written.set_value();
-    }).detach();
-    done.wait_for(last_lines_time);
-  }
-
-  static std::shared_ptr<spdlog::details::thread_pool> start_pool() {
+  explicit Impl(std::vector<spdlog::sink_ptr> sinks) {
+    std::promise<void> promise;
+    written = promise.get_future();
     const thread::SignalsBlocked blocked;
-    return std::make_shared<spdlog::details::thread_pool>(queued_lines, 1);
+    writer = std::thread([lines = queue, own = std::move(sinks), done = std::move(promise)]() mutable {
+      lines->write_to(std::move(own));
+      done.set_value();
+    });
+  }
+  // The thread writes out what is queued. If nobody takes the lines, it is left behind with its sinks.
+  ~Impl() {
+    queue->close();
+    if (written.wait_for(last_lines_time) == std::future_status::ready)
+      writer.join();
+    else
+      writer.detach();
   }
 
-  std::shared_ptr<spdlog::details::thread_pool> pool;
-  std::shared_ptr<spdlog::async_logger> logger;
+  std::shared_ptr<LineQueue> queue = std::make_shared<LineQueue>();
+  std::future<void> written;
+  std::thread writer;
   std::atomic<world::LogLevel> level{world::LogLevel::info};
   bool json = false;
 };
@@ -175,17 +220,17 @@ std::expected<std::unique_ptr<LogSink>, std::string> LogSink::open(LogConfig con
 void LogSink::write(core::WallTime at, const world::Logged& logged) {
   const auto level = impl_->level.load(std::memory_order_relaxed);
   if (level == world::LogLevel::off || logged.level < level || logged.level == world::LogLevel::off) return;
-  const auto line = impl_->json ? json_line(at, logged) : text_line(at, logged);
+  std::string line = impl_->json ? json_line(at, logged) : text_line(at, logged);
   const spdlog::log_clock::time_point when{
       std::chrono::duration_cast<spdlog::log_clock::duration>(std::chrono::nanoseconds(at.unix_ns))};
-  impl_->logger->log(when, spdlog::source_loc{}, static_cast<spdlog::level::level_enum>(logged.level), line);
+  impl_->queue->push({when, static_cast<spdlog::level::level_enum>(logged.level), std::move(line)});
 }
 
 void LogSink::say(std::string_view line) {
-  const std::string text =
+  std::string text =
       impl_->json ? json_line(clock::wall_now(), {world::LogLevel::info, "agent", std::string(without_arrow(line)), {}})
                   : std::string(line);
-  impl_->logger->log(raw, spdlog::string_view_t(text));
+  impl_->queue->push({{}, raw, std::move(text)});
 }
 
 void LogSink::set_level(world::LogLevel level) { impl_->level = level; }

@@ -167,6 +167,7 @@ struct Loop::Impl {
   std::deque<world::Event> taken;        // out of the inbox, and not told yet
   std::deque<net::AgentTls> read_again;  // for each Reloaded that is not told yet
   std::shared_ptr<net::Intake> intake = std::make_shared<net::Intake>();
+  int startup_events_left = 64;
   bool was_busy = false;  // in the last turn
   world::Machine* machine = nullptr;
   HostCarrier* host = nullptr;
@@ -346,6 +347,10 @@ void Loop::Impl::wake_if_due() {
 }
 
 void Loop::Impl::tell(const world::Event& event) {
+  if (startup_events_left > 0) {
+    --startup_events_left;
+    limit_startup_pages();
+  }
   const auto read = clock::now();
   now = {std::max(now.instant, read.instant), read.wall};
   slow_events.begin(read.instant);

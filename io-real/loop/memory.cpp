@@ -95,4 +95,13 @@ void unmap_startup_pages() {
   if (!may_be_debugged()) ::dl_iterate_phdr(unmap_unwritable_segments, nullptr);
 }
 
+void limit_startup_pages() {
+  constexpr long max_mapped_bytes = 10L << 20U;
+  long size = 0;
+  long resident = 0;
+  long of_files = 0;
+  std::ifstream("/proc/self/statm") >> size >> resident >> of_files;
+  if (of_files * ::getpagesize() > max_mapped_bytes) unmap_startup_pages();
+}
+
 }  // namespace io_real::loop
