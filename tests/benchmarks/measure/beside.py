@@ -1,4 +1,4 @@
-"""Compares measurements of our agent with another Nomad binary, and reports the ratios."""
+"""Compares measurements of our agent with other Nomad binaries, and reports the ratios."""
 
 from __future__ import annotations
 
@@ -77,27 +77,29 @@ def ready_agent(program: str, folder: str, on_disk: bool = False) -> Iterator[tu
         yield agent, agent.process.pid
 
 
-def row_of(figure: Figure, command: str, ours: float, other: float | None) -> Row:
-    """Builds a row. If `other` is given, the value is the factor by which our result is better."""
-    if other is None:
+def row_of(figure: Figure, command: str, ours: float, others: list[float]) -> Row:
+    """Builds a row. If there are `others`, the value is the factor by which our result is better than the best of them."""
+    if not others:
         return Row(figure.what, command, ours, figure.unit, less_is_better=figure.less_is_better)
-    both = f"{with_unit(ours, figure.unit)} here, {with_unit(other, figure.unit)} there"
-    if min(ours, other) <= 0:
-        return Row(figure.what, command, note=f"no ratio of {both}")
-    return Row(f"{figure.what}: times better than the other", command,
-               other / ours if figure.less_is_better else ours / other, "×", both)
+    results = f"{with_unit(ours, figure.unit)} here, {' and '.join(with_unit(one, figure.unit) for one in others)} there"
+    if min(ours, *others) <= 0:
+        return Row(figure.what, command, note=f"no ratio of {results}")
+    return Row(f"{figure.what}: times better than the {'best ' if others[1:] else ''}other", command,
+               min(others) / ours if figure.less_is_better else ours / max(others), "×", results)
 
 
-def compared(what: str, command: str, measure: Callable[[str], Figures], ours: str, other: str | None) -> list[Row]:
-    """Runs `measure` with our program, and then with the other."""
+def compared(what: str, command: str, measure: Callable[[str], Figures], ours: str, others: list[str]) -> list[Row]:
+    """Runs `measure` with our program, and then with each of the others."""
     try:
         here = measure(ours)
     except (Failed, OSError) as failure:
         return [Row(what, command, note=str(failure))]
-    there: Figures = {}
+    there: list[Figures] = []
     failed = []
-    try:
-        there = measure(other) if other else {}
-    except (Failed, OSError) as failure:
-        failed.append(Row(f"{what}, with {os.path.basename(other or '')}", command, note=str(failure)))
-    return [row_of(figure, command, value, there.get(figure)) for figure, value in here.items()] + failed
+    for other in others:
+        try:
+            there.append(measure(other))
+        except (Failed, OSError) as failure:
+            failed.append(Row(f"{what}, with {other}", command, note=str(failure)))
+    return [row_of(figure, command, value, [one[figure] for one in there if figure in one])
+            for figure, value in here.items()] + failed

@@ -98,7 +98,7 @@ def measure_one(agent: agents.Agent, port: int, counter: str) -> tuple[float, fl
     return share, dev_agent.memory(agent.process.pid)[0], (answered() - requests) / took
 
 
-def measure(nomad: str, folder: str, other: str | None) -> list[Row]:
+def measure(nomad: str, folder: str, others: list[str]) -> list[Row]:
     counter = os.path.join(folder, "requests")
     server = subprocess.Popen([sys.executable, "-c", SERVER, counter], stdout=subprocess.PIPE, text=True)
     try:
@@ -106,10 +106,10 @@ def measure(nomad: str, folder: str, other: str | None) -> list[Row]:
         port = int(server.stdout.readline())
         time.sleep(1.5)
         rows = []
-        for program in filter(None, (nomad, other)):
+        for program in (nomad, *others):
             with agents.Agent(program, folder, "dev", ["-dev"], CONFIGURATION) as agent:
                 share, resident, rate = measure_one(agent, port, counter)
-            whose = "" if program == nomad else ", the other Nomad"
+            whose = "" if program == nomad else f", {program}"
             rows.append(Row(CPU + whose, COMMAND, value=share, unit="%", less_is_better=True,
                             note=f"100 % is one core; {rate:.0f} requests a second"))
             rows.append(Row(MEMORY + whose, COMMAND, value=resident, unit="MiB", less_is_better=True))

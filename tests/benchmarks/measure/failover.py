@@ -118,7 +118,7 @@ def gaps_after_kills(nomad, folder, kills):
             server.kill()
 
 
-def measure(nomad, folder, other=None):
+def measure(nomad, folder, others=()):
     try:
         gaps, writes = gaps_after_kills(nomad, folder, KILLS)
     except (Failed, OSError) as failure:
@@ -126,11 +126,11 @@ def measure(nomad, folder, other=None):
     note = (f"99 % {gaps[int(len(gaps) * 0.99)]:.0f} ms, least {gaps[0]:.0f} ms; all of {writes:,} acknowledged writes "
             "are on every server")
     ours = Row(WHAT, COMMAND, value=statistics.median(gaps), unit="ms", less_is_better=True, note=note)
-    if not other:
+    if not others:
         return [ours]
     figure = beside.Figure(f"... against the median of {OTHER_KILLS} kills", "ms")
     try:
-        theirs = statistics.median(gaps_after_kills(other, folder, OTHER_KILLS)[0])
+        theirs = [statistics.median(gaps_after_kills(other, folder, OTHER_KILLS)[0]) for other in others]
     except (Failed, OSError) as failure:
         return [ours, Row(figure.what, COMMAND, note=str(failure))]
     return [ours, beside.row_of(figure, COMMAND, ours.value, theirs)]

@@ -1,4 +1,4 @@
-"""Benchmarks one agent with 10,000 jobs and a data directory: registering them, reads, memory, and restarts."""
+"""Benchmarks one agent with 10,000 jobs and a data directory: registering them, reads, memory, a snapshot, and restarts."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import json
 import statistics
 import time
 import urllib.parse
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import Any
 
 import agents
@@ -32,6 +32,7 @@ REGISTERING = Figure(f"registering {JOBS:,} jobs over {CONNECTIONS} connections,
 MEMORY = Figure("resident memory with these jobs", "MiB")
 HEALTH = Figure("longest wait of a health request during these reads", "ms")
 MEMORY_AFTER = Figure("resident memory five seconds after all these reads", "MiB")
+SNAPSHOT = Figure("saving a snapshot", "ms")
 AFTER_KILL = Figure("a restart after SIGKILL, until the jobs are served again", "s")
 AFTER_STOP = Figure("... after SIGINT", "s")
 
@@ -64,7 +65,9 @@ def register(agent: agents.Agent, count: int) -> float:
                              lambda: not connections[0].get("/v1/evaluations?status=pending&per_page=1"), patience=120) - began
 
 
-def reads(connection: Connection) -> list[Read]:
+def reads(connection: Connection) -> Iterator[Read]:
+    # Before the request for a token, which would warm the caches.
+    yield Read(f"list of {JOBS:,} jobs", "/v1/jobs", JOBS)
     connection.ask("GET", f"/v1/jobs?per_page={JOBS // 2}")
     middle = urllib.parse.quote(connection.next_token)
     name_filter = urllib.parse.quote('Name contains "77"')
@@ -73,8 +76,7 @@ def reads(connection: Connection) -> list[Read]:
     def search(what: str, path: str, wanted: int, **query: str) -> Read:
         return Read(what, path, wanted, lambda found: len(found["Matches"]["jobs"]), json.dumps(query))
 
-    return [
-        Read(f"list of {JOBS:,} jobs", "/v1/jobs", JOBS),
+    yield from [
         Read("... with a filter", f"/v1/jobs?filter={name_filter}", sum("77" in job_id(number) for number in range(JOBS))),
         Read("... with a prefix", f"/v1/jobs?prefix={one[:-1]}", 10),
         Read(f"... the first page of {PAGE}", f"/v1/jobs?per_page={PAGE}", PAGE),
@@ -95,14 +97,18 @@ def reads(connection: Connection) -> list[Read]:
     ]
 
 
-def median_milliseconds(connection: Connection, read: Read) -> float:
+def first_and_median(connection: Connection, read: Read) -> tuple[float, float]:
+    """Returns the milliseconds of the first read, and the median of the repeated ones."""
     method = "POST" if read.body else "GET"
-    if (found := read.count(json.loads(connection.ask(method, read.path, read.body)))) != read.wanted:
+    began = time.perf_counter()
+    answer = connection.ask(method, read.path, read.body)
+    first = (time.perf_counter() - began) * 1e3
+    if (found := read.count(json.loads(answer))) != read.wanted:
         raise Failed(f"{read.path} has {found} results, wanted {read.wanted}")
     times: list[float] = []
     while len(times) < MIN_ROUNDS or (len(times) < MAX_ROUNDS and sum(times) < READ_SECONDS * 1e3):
         times.append(connection.milliseconds(method, read.path, read.body))
-    return statistics.median(times)
+    return first, statistics.median(times)
 
 
 def restart(agent: agents.Agent) -> float:
@@ -124,10 +130,13 @@ def measure_one(program: str, folder: str) -> Figures:
         health = HealthProbe(agent.http)
         with health:
             for read in reads(connection):
-                out[Figure(read.what, "ms")] = median_milliseconds(connection, read)
+                first, repeated = first_and_median(connection, read)
+                out[Figure(f"{read.what}, first read", "ms")] = first
+                out[Figure(f"{read.what}, repeated", "ms")] = repeated
         out[HEALTH] = health.longest
         time.sleep(5)
         out[MEMORY_AFTER] = dev_agent.memory(pid)[0]
+        out[SNAPSHOT] = connection.milliseconds("GET", "/v1/operator/snapshot")
         agent.kill()
         out[AFTER_KILL] = restart(agent)
         agent.stop()
@@ -135,5 +144,5 @@ def measure_one(program: str, folder: str) -> Figures:
         return out
 
 
-def measure(nomad: str, folder: str, other: str | None) -> list[Row]:
-    return beside.compared("lists", COMMAND, lambda program: measure_one(program, folder), nomad, other)
+def measure(nomad: str, folder: str, others: list[str]) -> list[Row]:
+    return beside.compared("lists", COMMAND, lambda program: measure_one(program, folder), nomad, others)

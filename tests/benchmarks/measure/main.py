@@ -35,8 +35,9 @@ def arguments():
     parser.add_argument("groups", nargs="*", metavar="GROUP", help=f"some of: {' '.join(groups)} (all)")
     parser.add_argument("--json", metavar="FILE", help="also write the numbers to FILE")
     parser.add_argument("--bin", metavar="FOLDER", default=str(ROOT / "build/release/bin"), help="where the programs are")
-    parser.add_argument("--other", metavar="PROGRAM",
-                        help="another Nomad, measured beside this one (failover, checks, lists, watchers, tasks)")
+    parser.add_argument("--other", metavar="PROGRAM", action="append", default=[],
+                        help="another Nomad, measured beside this one (failover, checks, lists, watchers, tasks); "
+                             "if repeated, each ratio is to the best of them")
     parser.add_argument("--other-sim", metavar="PROGRAM", help="the bench_sim of another commit, run beside ours (sim)")
     parser.add_argument("--other-scheduler", metavar="PROGRAM",
                         help="the test program of Nomad's package scheduler/benchmarks, run beside ours (scheduler)")

@@ -29,4 +29,4 @@ def measure_one(program: str) -> Figures:
 
 
 def measure(bench_sim: str, other: str | None) -> list[Row]:
-    return beside.compared("the simulator", COMMAND, measure_one, bench_sim, other)
+    return beside.compared("the simulator", COMMAND, measure_one, bench_sim, [other] if other else [])

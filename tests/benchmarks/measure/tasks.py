@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import ctypes
 import os
+import tempfile
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -168,7 +169,7 @@ def ended(program: str, folder: str, ours: str) -> Figures:
     """Measures memory growth per finished job. The server runs in its own process, and its growth includes the Raft
     entries that it keeps in memory."""
     loopback = 'bind_addr = "127.0.0.1"\nadvertise {\n  http = "127.0.0.1"\n  rpc = "127.0.0.1"\n  serf = "127.0.0.1"\n}\n'
-    data = os.path.join(folder, "ended-" + ("ours" if program == ours else "other"))
+    data = tempfile.mkdtemp(prefix="ended-", dir=folder)
     server = agents.Agent(program, folder, "server", ["-server", "-bootstrap-expect=1", f"-data-dir={data}/server"],
                           'log_level = "WARN"\n' + loopback)
     client = agents.Agent(program, folder, "client", ["-client", f"-servers=127.0.0.1:{server.rpc}", f"-data-dir={data}/client"],
@@ -195,9 +196,9 @@ def ended(program: str, folder: str, ours: str) -> Figures:
         return {ENDED: grown / count}
 
 
-def measure(nomad: str, folder: str, other: str | None) -> list[Row]:
-    return (beside.compared("batch jobs", COMMAND, lambda program: batch(program, folder), nomad, other)
+def measure(nomad: str, folder: str, others: list[str]) -> list[Row]:
+    return (beside.compared("batch jobs", COMMAND, lambda program: batch(program, folder), nomad, others)
             # HashiCorp's Nomad would need four minutes for these jobs.
-            + beside.compared(GROWTH.what, COMMAND, lambda program: growth(program, folder), nomad, None)
-            + beside.compared(TASK.what, COMMAND, lambda program: running(program, folder), nomad, other)
-            + beside.compared(ENDED.what, COMMAND, lambda program: ended(program, folder, nomad), nomad, other))
+            + beside.compared(GROWTH.what, COMMAND, lambda program: growth(program, folder), nomad, [])
+            + beside.compared(TASK.what, COMMAND, lambda program: running(program, folder), nomad, others)
+            + beside.compared(ENDED.what, COMMAND, lambda program: ended(program, folder, nomad), nomad, others))

@@ -78,5 +78,5 @@ def measure_one(program: str, folder: str) -> Figures:
         return {WRITE: plain, WRITE_GZIP: compressed, SEEN: seen, HEALTH: health.longest}
 
 
-def measure(nomad: str, folder: str, other: str | None) -> list[Row]:
-    return beside.compared("watchers", COMMAND, lambda program: measure_one(program, folder), nomad, other)
+def measure(nomad: str, folder: str, others: list[str]) -> list[Row]:
+    return beside.compared("watchers", COMMAND, lambda program: measure_one(program, folder), nomad, others)
