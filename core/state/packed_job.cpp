@@ -1,8 +1,10 @@
 #include "core/state/packed_job.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/describe/compare.hpp"
 #include "core/model/packing.hpp"
 
 namespace core::state {
@@ -15,13 +17,29 @@ std::shared_ptr<T> unpack_row(std::string_view bytes) {
   return row;
 }
 
+// Whether the only version of a job that never ran is the job's row as it was before it died.
+bool has_implied_version(const JobRows& rows) {
+  if (!rows.allocs.empty() || rows.versions.size() != 1) return false;
+  const model::Job& version = *rows.versions.front();
+  const auto is_same = [&](const describe::Field& field) {
+    const void* const own = field.in(&version);
+    return own == &version.status || own == &version.modify_index ||
+           describe::compare(field.type(), own, field.in(rows.job.get())) == 0;
+  };
+  return version.status == model::JobStatus::pending && version.modify_index == version.job_modify_index &&
+         std::ranges::all_of(describe::type_of<model::Job>().fields, is_same);
+}
+
 }  // namespace
 
 bool has_ended(const model::Job& dead_job) { return dead_job.stop || dead_job.runs_to_completion(); }
 
 PackedJob::PackedJob(const JobRows& rows) : job_modify_index_(rows.job->modify_index) {
   check(rows.job->status == model::JobStatus::dead, "only dead jobs are packed");
-  for (const auto& version : rows.versions) add_job(*version);
+  if (has_implied_version(rows))
+    ends_.push_back(0);  // an empty row
+  else
+    for (const auto& version : rows.versions) add_job(*version);
   versions_ = static_cast<std::uint32_t>(ends_.size());
   if (has_ended(*rows.job) && !rows.allocs.empty()) {
     model::Job as_registered = *rows.job;
@@ -82,7 +100,13 @@ Ref<model::Job> PackedJob::job() const {
   return job;
 }
 
-Ref<model::Job> PackedJob::job_at(std::size_t row) const { return unpack_row<model::Job>(bytes_of(row)); }
+Ref<model::Job> PackedJob::job_at(std::size_t row) const {
+  if (!bytes_of(row).empty()) return unpack_row<model::Job>(bytes_of(row));
+  const auto implied = std::make_shared<model::Job>(*kept_job_);
+  implied->status = model::JobStatus::pending;
+  implied->modify_index = implied->job_modify_index;
+  return implied;
+}
 
 Ref<model::Evaluation> PackedJob::eval_at(std::size_t row) const {
   return unpack_row<model::Evaluation>(bytes_of(row));
