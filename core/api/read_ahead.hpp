@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <concepts>
 #include <cstddef>
 #include <utility>
 
@@ -29,6 +30,16 @@ void read_ahead(base::FunctionRef<void(const state::State::Scan<Row>&)> scan, co
     __builtin_prefetch(&row.id);
     __builtin_prefetch(&row.namespace_);
     __builtin_prefetch(&row.create_index);
+    if constexpr (std::same_as<Row, model::Job>) {
+      __builtin_prefetch(&row.name);
+      __builtin_prefetch(&row.type);
+      __builtin_prefetch(&row.datacenters);
+      __builtin_prefetch(&row.node_pool);
+      __builtin_prefetch(&row.dispatched);
+      __builtin_prefetch(&row.status);
+      if (offered > ahead.size() / 2)
+        __builtin_prefetch(ahead[(offered - ahead.size() / 2) % ahead.size()].first->datacenters.data());
+    }
     return goes_on;
   });
   while (goes_on && visited < offered) goes_on = visit_next();

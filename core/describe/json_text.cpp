@@ -33,6 +33,27 @@ bool needs_no_escape(std::string_view text) {
   return (found & (ones * 0x80)) == 0;
 }
 
+// Copies `width` to twice `width` bytes with two moves that may overlap.
+template <std::size_t width>
+void copy_both_ends(char* to, std::string_view from) {
+  std::memcpy(to, from.data(), width);
+  std::memcpy(to + from.size() - width, from.data() + from.size() - width, width);
+}
+
+// Most keys and values are so short that a call to memcpy costs more than the copy.
+inline void copy_short(char* to, std::string_view from) {
+  if (from.size() < 4)
+    for (const char c : from) *to++ = c;
+  else if (from.size() < 8)
+    copy_both_ends<4>(to, from);
+  else if (from.size() < 16)
+    copy_both_ends<8>(to, from);
+  else if (from.size() <= 32)
+    copy_both_ends<16>(to, from);
+  else
+    std::memcpy(to, from.data(), from.size());
+}
+
 }  // namespace
 
 inline void JsonWriter::put(char c) {
@@ -44,13 +65,19 @@ inline void JsonWriter::put(std::string_view bytes) {
   if (bytes.size() > buffer_.size() - used_) {
     flush();
     text_ += bytes;
-  } else if (!bytes.empty()) {
-    std::memcpy(buffer_.data() + used_, bytes.data(), bytes.size());
+  } else {
+    copy_short(buffer_.data() + used_, bytes);
     used_ += bytes.size();
   }
 }
 
-void JsonWriter::flush() { text_.append(buffer_.data(), std::exchange(used_, 0)); }
+// Doubling would copy a long text, and touch twice its memory. Memory that is not written costs nothing.
+void JsonWriter::flush() {
+  constexpr std::size_t long_bytes = std::size_t{256} << 10;
+  constexpr std::size_t room_for_long_text = std::size_t{8} << 20;
+  if (text_.size() >= long_bytes && text_.capacity() < room_for_long_text) text_.reserve(room_for_long_text);
+  text_.append(buffer_.data(), std::exchange(used_, 0));
+}
 
 void JsonWriter::new_line() {
   put('\n');
@@ -77,6 +104,7 @@ void JsonWriter::close(char bracket) {
 template <class Number>
 void JsonWriter::write_number(Number number) {
   constexpr std::size_t max_digits = 20;
+  if (number == 0) return put('0');
   if (buffer_.size() - used_ < max_digits) flush();
   char* const at = buffer_.data() + used_;
   used_ += static_cast<std::size_t>(std::to_chars(at, at + max_digits, number).ptr - at);
@@ -145,12 +173,20 @@ void JsonWriter::write_object(JsonView object) {
   JsonScratch scratch{.context = context_, .reused = &reused_};
   open('{');
   for (const JsonShape& member : object.shape->parts) {
-    const JsonView inner = member_view(member, object.at, scratch);
+    const bool is_plain = (member.form == JsonShape::Form::text || member.form == JsonShape::Form::scalar) &&
+                          member.get == nullptr && !member.omit_empty && !member.null_when_empty;
+    const JsonView inner = is_plain ? JsonView{&member, static_cast<const char*>(object.at) + member.offset}
+                                    : member_view(member, object.at, scratch);
     if (inner.shape == nullptr) continue;
     separate();
     put(member.label);
     if (pretty_) put(' ');
-    write(inner);
+    if (!is_plain)
+      write(inner);
+    else if (member.form == JsonShape::Form::text)
+      write_string(*static_cast<const std::string*>(inner.at));
+    else
+      write_scalar(*member.type, inner.at);
   }
   close('}');
 }

@@ -16,6 +16,15 @@ GaugeTable::GaugeTable(std::span<const std::string_view> names, const Config& co
   }
 }
 
+void GaugeTable::reserve(std::size_t rows) {
+  constexpr std::size_t usual_labels = 3;
+  constexpr std::size_t usual_bytes = 64;
+  text_.reserve(rows * usual_bytes);
+  labels_.reserve(rows * usual_labels);
+  row_ends_.reserve(rows);
+  values_.reserve(rows * names_.size());
+}
+
 void GaugeTable::add_row(std::span<const Label> labels, std::span<const std::int32_t> values) {
   if (names_.empty()) return;
   for (const Label& label : labels) labels_.push_back({label.name, text_.append(label.value).size()});

@@ -25,6 +25,8 @@ class GaugeTable {
   /// The names are exported and filtered as by named().
   GaugeTable(std::span<const std::string_view> names, const Config& config, const std::string& node_name);
 
+  /// Makes room for about so many rows.
+  void reserve(std::size_t rows);
   /// `labels` are sorted by name, and there is at least one. `values` has one value for each name that the constructor
   /// got.
   void add_row(std::span<const Label> labels, std::span<const std::int32_t> values);

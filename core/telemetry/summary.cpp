@@ -137,25 +137,35 @@ class SummaryWriter {
     }
   }
 
-  void add_labels(const GaugeTable& gauges, std::size_t row, std::string& out) const {
+  // Most labels are those of the row before, so their text is kept.
+  void add_labels(const GaugeTable& gauges, std::size_t row, std::string& out) {
     const auto is_plain = [](char c) { return c >= ' ' && c <= '~' && c != '"' && c != '\\'; };
-    char separator = '{';
+    std::size_t at = 0;
     gauges.each_label(row, [&](const GaugeTable::Label& label) {
-      out += std::exchange(separator, ',');
-      if (pretty_) out += line(4);
-      out += '"';
-      out += label.name;
-      out += pretty_ ? std::string_view("\": ") : std::string_view("\":");
-      if (!std::ranges::all_of(label.value, is_plain)) {
-        out += text(4, json::string(label.value));
-        return;
+      if (at == labels_.size()) labels_.emplace_back();
+      WrittenLabel& known = labels_[at++];
+      if (known.label.name != label.name) {
+        known.text = (at == 1 ? '{' : ',') + key(4, label.name);
+        known.key_bytes = known.text.size();
       }
-      out += '"';
-      out += label.value;
-      out += '"';
+      if (known.label.name != label.name || known.label.value != label.value) {
+        known.label = label;
+        known.text.resize(known.key_bytes);
+        if (std::ranges::all_of(label.value, is_plain))
+          known.text.append("\"").append(label.value).append("\"");
+        else
+          known.text += text(4, json::string(label.value));
+      }
+      out += known.text;
     });
   }
 
+  struct WrittenLabel {
+    GaugeTable::Label label;
+    std::string text;
+    std::size_t key_bytes = 0;
+  };
+  std::vector<WrittenLabel> labels_;
   bool pretty_;
   std::string out_;
 };

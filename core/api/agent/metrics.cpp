@@ -108,6 +108,7 @@ std::shared_ptr<const telemetry::GaugeTable> job_gauges(const state::State& stat
        "nomad.job_summary.running", "nomad.job_summary.starting", "nomad.job_summary.lost", "nomad.job_summary.unknown",
        "nomad.job_summary.serving"});
   const auto table = std::make_shared<telemetry::GaugeTable>(names, config, node_name);
+  table->reserve(state.job_count());
   const auto unreachable = unreachable_by_group(state);
   const auto serving = [&](const model::Job& job, const std::string& group) -> std::uint64_t {
     const std::uint64_t all = state.serving_if_reachable(job.namespace_, job.id, group);
