@@ -21,8 +21,15 @@ namespace {
 
 // hash(), with the most frequent kinds in line.
 inline void hash_member(Hasher& into, const Type& type, const void* at) {
-  const bool is_number = type.kind == Kind::natural || type.kind == Kind::integer;
-  if (type.kind == Kind::text) return into.add(std::string_view(*static_cast<const std::string*>(at)));
+  const bool is_number = type.kind == Kind::natural || type.kind == Kind::integer || type.kind == Kind::duration;
+  if (type.kind == Kind::text) {
+    const std::string_view text = *static_cast<const std::string*>(at);
+    if (!text.empty()) return into.add(text);
+    constexpr std::uint64_t xxh3_of_nothing = 0x2d06800538d394c2;
+    into.add(std::uint64_t{0});
+    return into.add(xxh3_of_nothing);
+  }
+  if (type.kind == Kind::boolean) return into.add(static_cast<std::uint64_t>(*static_cast<const bool*>(at)));
   if (!is_number || type.size != sizeof(std::uint64_t)) return hash(into, type, at);
   std::uint64_t number = 0;
   std::memcpy(&number, at, sizeof number);

@@ -196,6 +196,7 @@ bool is_number(Kind kind) {
 }
 
 bool is_empty_field(const describe::Type& type, const void* at) {
+  if (type.kind == Kind::text) return static_cast<const std::string*>(at)->empty();
   if (is_number(type.kind)) return describe::read_natural(type, at) == 0;
   return type.kind != Kind::structure && describe::is_zero(type, at);
 }

@@ -44,6 +44,7 @@ void Writes::on(Turn& turn, const Routed<api::Write>& routed) {
     return replies_.fail(turn, routed.request.caller, 429, "too many concurrent writes of this object");
   }
   server::WriteRequested question{{}, std::make_shared<const state::Command>(std::move(routed.what.command))};
+  routed.what.command = state::Command(state::DeleteEvals{});  // cheaper to move than what is left of a job
   ++open_writes_;
   server_.ask<server::Committed>(
       turn, calls_, parts::Wait::without_limit("a Raft commit"), std::move(question),

@@ -4,7 +4,9 @@
 #include <string_view>
 
 #include <fmt/format.h>
+#include <algorithm>
 #include <boost/json/serialize.hpp>
+#include <utility>
 
 #include "core/base/utf8.hpp"
 #include "core/state/limits.hpp"
@@ -22,11 +24,25 @@ static_assert(state::max_entry_bytes <= protobuf::max_bytes && 4 * state::max_ro
                   4 * state::max_row_memory <= protobuf::max_memory,
               "an entry must fit the decoder's memory limit");
 
+// An item takes at least a byte, one that is a struct at least two, and no part of a job or an allocation is larger
+// than `max_struct_bytes`. JSON is stored as text, so it is nested no deeper than it has brackets.
+bool is_surely_readable(std::string_view bytes) {
+  constexpr std::size_t always_readable_bytes = 4096;
+  constexpr std::size_t max_struct_bytes = 4096;
+  static_assert(std::max({sizeof(model::TaskGroup), sizeof(model::Task), sizeof(model::Service)}) <= max_struct_bytes);
+  static_assert(always_readable_bytes <= state::max_row_items &&
+                always_readable_bytes / 2 * max_struct_bytes <= state::max_row_memory);
+  const auto is_bracket = [](char c) { return c == '[' || c == '{'; };
+  return bytes.size() <= always_readable_bytes &&
+         std::cmp_less(std::ranges::count_if(bytes, is_bracket), protobuf::max_json_depth);
+}
+
 // Returns an error if the row exceeds the storage limits, or else an empty string. The row is test-decoded into
 // `scratch`, whose initial value does not matter.
 template <class Row>
 std::string why_unreadable(std::string_view what, const Row& row, Row scratch = {}) {
   const std::string bytes = protobuf::encode(row);
+  if (std::same_as<Row, model::Job> && is_surely_readable(bytes)) return "";
   if (bytes.size() > state::max_row_bytes)
     return fmt::format("{} is too large to be stored: {} bytes, but the limit is {} bytes", what, bytes.size(),
                        state::max_row_bytes);
@@ -72,13 +88,7 @@ std::string refusal_of_rows(const state::Command& command) {
 std::string refusal_of_row(const model::Node& node) { return why_unreadable("the node", node); }
 
 std::string refusal_of_row(const model::Allocation& alloc) {
-  // Without its job an allocation has no JSON, so only its size can make it unreadable. An item takes at least a byte,
-  // one that is a struct at least two, and no part of an allocation is as large as `max_struct_bytes`.
-  constexpr std::size_t always_readable_bytes = 4096;
-  constexpr std::size_t max_struct_bytes = 4096;
-  static_assert(always_readable_bytes <= state::max_row_items &&
-                always_readable_bytes / 2 * max_struct_bytes <= state::max_row_memory);
-  if (alloc.job == nullptr && protobuf::encode(alloc).size() <= always_readable_bytes) return "";
+  if (alloc.job == nullptr && is_surely_readable(protobuf::encode(alloc))) return "";
   return why_unreadable("the allocation", alloc);
 }
 

@@ -157,6 +157,8 @@ class Encoder {
   static bool is_left_out(const FieldPlan& f, const void* at) {
     if (f.shape != Shape::plain || f.always) return false;
     if (f.code == Code::text) return static_cast<const std::string*>(at)->empty();
+    if (f.code == Code::boolean) return !*static_cast<const bool*>(at);
+    if (f.code == Code::int32) return load<std::int32_t>(at) == 0;
     return (f.code == Code::uint64 || f.code == Code::int64) && load<std::uint64_t>(at) == 0;
   }
 

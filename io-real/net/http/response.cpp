@@ -4,6 +4,7 @@
 #include <cctype>
 
 #include <fmt/format.h>
+#include <utility>
 
 namespace io_real::net::http {
 namespace {
@@ -107,24 +108,29 @@ std::string http_date(std::time_t at) {
   static constexpr std::array days{"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
   static constexpr std::array months{"Jan", "Feb", "Mar", "Apr", "May", "Jun",
                                      "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
+  thread_local std::pair<std::time_t, std::string> last;
+  if (last.first == at && !last.second.empty()) return last.second;
   std::tm utc{};
   ::gmtime_r(&at, &utc);
-  return fmt::format("{}, {:02} {} {:04} {:02}:{:02}:{:02} GMT", days[static_cast<std::size_t>(utc.tm_wday)],
-                     utc.tm_mday, months[static_cast<std::size_t>(utc.tm_mon)], utc.tm_year + 1900, utc.tm_hour,
-                     utc.tm_min, utc.tm_sec);
+  last.first = at;
+  last.second = fmt::format("{}, {:02} {} {:04} {:02}:{:02}:{:02} GMT", days[static_cast<std::size_t>(utc.tm_wday)],
+                            utc.tm_mday, months[static_cast<std::size_t>(utc.tm_mon)], utc.tm_year + 1900, utc.tm_hour,
+                            utc.tm_min, utc.tm_sec);
+  return last.second;
 }
 
 std::string to_bytes(const ResponseHead& head) {
   std::string out = fmt::format("HTTP/1.1 {} {}\r\n", head.status, reason_of(head.status));
+  out.reserve(512);  // also for a short body
   for (const auto& [name, value] : head.headers) {
     const auto spelled = canonical_name(name);
-    if (!spelled.empty() && !is_ours(spelled)) out += spelled + ": " + one_line(value) + "\r\n";
+    if (!spelled.empty() && !is_ours(spelled)) out.append(spelled).append(": ").append(one_line(value)).append("\r\n");
   }
-  out += "Date: " + http_date(head.date) + "\r\n";
+  out.append("Date: ").append(http_date(head.date)).append("\r\n");
   if (head.chunked) out += "Transfer-Encoding: chunked\r\n";
   if (head.content_length) out += fmt::format("Content-Length: {}\r\n", *head.content_length);
   if (!head.keep_alive) out += "Connection: close\r\n";
-  return out + "\r\n";
+  return std::move(out) + "\r\n";
 }
 
 std::string chunk(std::string_view bytes) {

@@ -133,6 +133,13 @@ TEST(Hash, TellsNeighboursApart) {
   EXPECT_EQ(hash_of(Inner{1, "a"}), 176009710290855406u);  // pinned: traces are compared across compilers
 }
 
+TEST(Hash, TreatsAnEmptyMemberLikeAnyString) {
+  Hasher plain;
+  plain.add(std::uint64_t{1});
+  plain.add(std::string_view(""));
+  EXPECT_EQ(hash_of(Inner{1, ""}), plain.value());
+}
+
 RC_GTEST_PROP(CompareProperty, IsATotalOrder, (std::vector<int> a, std::vector<int> b)) {
   const auto& type = type_of<std::vector<int>>();
   RC_ASSERT(compare(type, &a, &b) == (a <=> b));
