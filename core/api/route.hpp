@@ -37,6 +37,7 @@ struct Route {
   /// and `authority` routes.
   bool is_computed = by == By::follower || by == By::leader || by == By::authority;
   bool is_quick = false;
+  bool is_brief = false;
 
   /// Makes the handler run on the event loop, where it can read live agent data. The handler must be cheap for every
   /// request.
@@ -54,6 +55,12 @@ struct Route {
   constexpr Route quick() const {
     Route out = *this;
     out.is_quick = true;
+    return out;
+  }
+  /// Marks a computed write whose handler is brief work if the body is small.
+  constexpr Route brief() const {
+    Route out = *this;
+    out.is_brief = true;
     return out;
   }
 };

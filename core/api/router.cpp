@@ -190,6 +190,12 @@ bool may_be_quick(const Route& route, const Call& call) {
          !query.has("filter") && !query.has("sort") && !query.has("sort_first") && !query.has("count_by");
 }
 
+// The cost of checking a job follows its size, except for a constraint's regular expression. An escape could hide one.
+bool is_brief_write(const Route& route, std::string_view body) {
+  constexpr std::size_t max_brief_bytes = 4096;
+  return route.is_brief && body.size() <= max_brief_bytes && !body.contains("regexp") && !body.contains("\\u");
+}
+
 Outcome run_handler(Call& call, const Route& route) {
   if (call.request.next != nullptr) return call.request.next->run(call, call.request.step_result);
   if (route.is_computed)
@@ -274,8 +280,15 @@ std::expected<Admitted, Outcome> admit(const View& view, const Request& request,
       query->path() == archive_route && request.method != "GET" && request.headers.contains(world::body_parts_header);
   if (request.body_follows && !takes_parts) return end(Answer{100, {}, ""});
   const bool is_quick = may_be_quick(*found->route, call);
-  return Admitted{found->route,   std::move(*query), std::move(call.id),        std::move(call.identity),
-                  call.min_index, call.wait,         found->route->is_computed, is_quick};
+  return Admitted{found->route,
+                  std::move(*query),
+                  std::move(call.id),
+                  std::move(call.identity),
+                  call.min_index,
+                  call.wait,
+                  found->route->is_computed,
+                  is_quick,
+                  is_brief_write(*found->route, request.body)};
 }
 
 std::string answer_key(const Request& request, const Admitted& admitted) {

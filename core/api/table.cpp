@@ -27,7 +27,7 @@ using needs::Nothing;
 
 constexpr Route table[] = {
     Route{Method::get, "/v1/jobs", By::follower, in_namespace("list-jobs"), jobs_list, Waits::for_a_change}.quick(),
-    {Method::put, "/v1/jobs", By::leader, ByHandler{"submit-job", "register-job"}, jobs_register},
+    Route{Method::put, "/v1/jobs", By::leader, ByHandler{"submit-job", "register-job"}, jobs_register}.brief(),
     Route{Method::get, "/v1/jobs/statuses", By::follower, ByHandler{"read-job"}, job_statuses, Waits::for_a_change}
         .quick(),
     {Method::put, "/v1/jobs/statuses", By::follower, ByHandler{"read-job"}, job_statuses, Waits::for_a_change},
@@ -69,7 +69,7 @@ constexpr Route table[] = {
     {Method::put, "/v1/job/:id/versions/:tag/tag", By::leader, in_namespace("tag-job-version"), job_tag},
     {Method::del, "/v1/job/:id/versions/:tag/tag", By::leader, in_namespace("tag-job-version"), job_untag},
     Route{Method::get, "/v1/job/:id", By::follower, in_namespace("read-job"), job_read, Waits::for_a_change}.quick(),
-    {Method::put, "/v1/job/:id", By::leader, ByHandler{"submit-job", "register-job"}, job_register},
+    Route{Method::put, "/v1/job/:id", By::leader, ByHandler{"submit-job", "register-job"}, job_register}.brief(),
     {Method::del, "/v1/job/:id", By::leader, in_namespace("deregister-job"), job_deregister},
     {Method::get, "/v1/nodes", By::follower, node("read"), nodes_list, Waits::for_a_change},
     {Method::get, "/v1/queue/jobs", By::follower, in_namespace("list-jobs"), queue_jobs, Waits::for_a_change},

@@ -42,6 +42,10 @@ namespace {
 constexpr std::size_t events_a_turn = 256;
 // After a turn with this many events, thousands of sockets may be waiting to be read.
 constexpr std::size_t events_of_a_busy_turn = 32;
+// The result of brief work may start more of it.
+constexpr std::size_t brief_rounds_a_turn = 4;
+constexpr std::chrono::milliseconds longest_brief_work{1};
+constexpr int pause_after_long_work = 10;  // times its duration
 constexpr unsigned request_threads = 2;
 constexpr unsigned template_threads = 2;
 // How long answers and streams may take to get out at the end.
@@ -71,6 +75,7 @@ struct Loop::Impl {
   void call_waiters();
   void take_in(world::Event event);
   void turn();
+  void run_brief_work();
   void post_turn();
   void wake_if_due();
   void tell(const world::Event& event);
@@ -133,7 +138,16 @@ struct Loop::Impl {
     exit_code = effect.code;
     context.stop();
   }
-  void on(world::Compute& effect) { workers.at(static_cast<std::size_t>(effect.pool))->carry_out(std::move(effect)); }
+  void on(world::Compute& effect) {
+    if (effect.is_brief)
+      brief.push_back(std::move(effect));
+    else
+      hand_over(std::move(effect));
+  }
+  void hand_over(world::Compute compute) {
+    Workers& pool = *workers.at(static_cast<std::size_t>(compute.pool));
+    pool.carry_out(std::move(compute));
+  }
   void on(world::SendMetrics& effect) {
     if (effect.to.protocol != world::MetricsProtocol::console) return metrics.carry_out(std::move(effect));
     for (const std::string_view lines : effect.packets) log->say(lines.substr(0, lines.rfind('\n')));
@@ -164,7 +178,9 @@ struct Loop::Impl {
   std::uint64_t posted = 0;                                             // guarded by mutex
   std::deque<std::pair<std::uint64_t, std::function<void()>>> waiters;  // for that many events; guarded by mutex
 
-  std::deque<world::Event> taken;        // out of the inbox, and not told yet
+  std::deque<world::Event> taken;     // out of the inbox, and not told yet
+  std::vector<world::Compute> brief;  // waits until the events before it are told
+  core::Instant brief_paused_until;
   std::deque<net::AgentTls> read_again;  // for each Reloaded that is not told yet
   std::shared_ptr<net::Intake> intake = std::make_shared<net::Intake>();
   int startup_events_left = 64;
@@ -327,6 +343,7 @@ void Loop::Impl::turn() {
     taken.pop_front();
     tell(event);
   }
+  for (std::size_t round = 0; round < brief_rounds_a_turn && !brief.empty(); ++round) run_brief_work();
   if (exit_code) return;
   call_waiters();
   if (taken.size() <= max_waiting_events / 2 && intake->is_shut()) intake->open();
@@ -334,6 +351,24 @@ void Loop::Impl::turn() {
   if (exit_code) return;
   if (!taken.empty()) post_turn();
   set_timer();
+}
+
+// Brief work that takes long after all sends the work after it to the workers for a while.
+void Loop::Impl::run_brief_work() {
+  std::vector<world::ComputeToken> done;
+  for (world::Compute& compute : std::exchange(brief, {})) {
+    const core::Instant began = clock::monotonic_now();
+    if (was_busy || began < brief_paused_until) {
+      hand_over(std::move(compute));
+      continue;
+    }
+    compute.work->run();
+    done.push_back(compute.token);
+    if (const core::Duration took = clock::monotonic_now() - began; took > longest_brief_work)
+      brief_paused_until = began + took * pause_after_long_work;
+  }
+  for (const world::ComputeToken token : done)
+    if (!exit_code) tell(world::Computed{token});
 }
 
 void Loop::Impl::post_turn() {
@@ -388,7 +423,7 @@ void Loop::Impl::use(const net::AgentTls& tls) {
 
 void Loop::Impl::set_timer() {
   const auto deadline = machine->deadline();
-  if (deadline <= now.instant) return post_turn();  // sockets get theirs before
+  if (deadline <= now.instant || !brief.empty()) return post_turn();  // sockets get theirs before
   // A timer that fires too early is set anew then: cheaper than moving it at every event.
   if (deadline >= timer_at) return;
   timer_at = deadline;

@@ -29,6 +29,7 @@ world::Compute Computations::start(world::ComputeToken token, Lane lane, std::st
   check(has_place(lane) && !requests.empty(), "a computation has a free slot and at least one request");
   ++queue_of(lane).running;
   const bool is_large = lane == Lane::large;
+  const bool is_brief = !is_large && requests.front().admitted.is_brief;
   Running& running = running_.emplace(token, Running{lane, std::move(group)}).first->second;
   running.state_index = view.state() != nullptr ? view.state()->index() : 0;
   if (requests.front().admitted.min_index > 0) running.touched.emplace();
@@ -42,7 +43,7 @@ world::Compute Computations::start(world::ComputeToken token, Lane lane, std::st
     running.requests.emplace_back(std::move(request));
   }
   return {token, is_large ? "large request" : "request", running.work,
-          is_large ? world::Pool::large_requests : world::Pool::requests};
+          is_large ? world::Pool::large_requests : world::Pool::requests, is_brief};
 }
 
 bool Computations::enqueue(ApiRequest& request) {

@@ -20,8 +20,10 @@ class QuickReadsOfJobs : public Servers, public io_sim::Watcher {
   void handled(NodeId /*node*/, io_sim::TrueTime /*at*/, const world::Event& /*event*/,
                const world::Effects& effects) override {
     for (const world::Effect& effect : effects)
-      if (const auto* compute = base::get_if<world::Compute>(&effect))
+      if (const auto* compute = base::get_if<world::Compute>(&effect)) {
         at_workers_ += compute->pool == world::Pool::requests ? 1 : 0;
+        brief_ += compute->is_brief ? 1 : 0;
+      }
   }
 
   /// Sends the request so many times at once, and returns how many went to a worker.
@@ -36,7 +38,18 @@ class QuickReadsOfJobs : public Servers, public io_sim::Watcher {
     return at_workers_;
   }
 
+  /// Registers a job whose group has these members too, and returns the number of brief computations.
+  int brief_for(const std::string& members) {
+    brief_ = 0;
+    const std::string body = R"({"Job": {"ID": "new", "Type": "batch", "TaskGroups": [{"Name": "g", )" + members +
+                             R"(, "Tasks": [{"Name": "t", "Driver": "raw_exec", "Config": {"command": "x"}}]}]}})";
+    EXPECT_EQ(answer(0, "PUT", "/v1/jobs", body).status, 200);
+    run(1s);
+    return brief_;
+  }
+
  private:
+  int brief_ = 0;
   int at_workers_ = 0;
 };
 
@@ -52,6 +65,14 @@ TEST_F(QuickReadsOfJobs, ALargeReadGoesToAWorkerAndPausesTheOthers) {
   run(1s);
   EXPECT_EQ(at_workers("/v1/job/small"), 0);
   EXPECT_GT(answer(0, "GET", "/v1/job/large").body.size(), 200'000U);
+}
+
+TEST_F(QuickReadsOfJobs, OnlyASmallJobIsBriefToCheckAndToPlan) {
+  EXPECT_EQ(brief_for(R"("Count": 1)"), 2);
+  EXPECT_EQ(brief_for(R"("Count": 100)"), 1);
+  EXPECT_EQ(brief_for(R"("Count": 100)" + std::string(5'000, ' ')), 0);
+  for (const std::string operand : {"regexp", "regex\\u0070"})
+    EXPECT_EQ(brief_for(R"("Constraints": [{"LTarget": "a", "RTarget": "a", "Operand": ")" + operand + "\"}]"), 0);
 }
 
 TEST_F(QuickReadsOfJobs, AFloodSpillsOverToTheWorkers) { EXPECT_GT(at_workers("/v1/job/small", 4'000), 1'000); }

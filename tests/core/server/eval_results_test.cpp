@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
 #include <string>
 #include <vector>
 
@@ -26,9 +27,10 @@ struct ResultWriter : core::server::Duty {
     const auto note = [this, id](core::Now, const core::server::Outcome& outcome, core::server::Effects&) {
       outcomes.push_back(id + outcome.error);
     };
-    results.store({}, {eval}, note, *effects);
+    results.store(now, {eval}, note, *effects);
   }
 
+  core::Now now;
   EvalResults results;
   core::server::Effects* effects = nullptr;
   std::vector<std::string> outcomes;
@@ -70,6 +72,24 @@ TEST_F(StoredResults, KeepTheirOrderWhenALargeOneCannotWait) {
   writer.store("c", true);
   writer.store("d");
   EXPECT_EQ(entries(), (Texts{"a", "bc"}));
+}
+
+TEST_F(StoredResults, GatherOnlyInABurst) {
+  // Returns the number of entries for 1,000 results, with a disk that is faster than they arrive.
+  const auto entries_at = [&](core::Duration pace) {
+    int count = 0;
+    writer.outcomes.clear();
+    for (int step = 0; step < 1'100; ++step) {
+      writer.now.instant = writer.now.instant + pace;
+      if (step < 1'000) writer.store(std::to_string(step));
+      if (writer.results.deadline() <= writer.now.instant) writer.results.wake(writer.now, *writer.effects);
+      for (; !bench.proposed.empty(); ++count) bench.commit();
+    }
+    EXPECT_EQ(writer.outcomes.size(), 1'000U);
+    return count;
+  };
+  EXPECT_LE(entries_at(std::chrono::microseconds(300)), 45);
+  EXPECT_EQ(entries_at(std::chrono::milliseconds(3)), 1'000);
 }
 
 TEST_F(StoredResults, AllLearnOfARefusal) {

@@ -137,6 +137,28 @@ TEST(Loop, ComputesBesideAndAnswers) {
   EXPECT_FALSE(works[0]->hears) << "signals are for the loop's thread";
 }
 
+TEST(Loop, BriefWorkRunsOnTheLoopUntilItTakesLong) {
+  struct Nap : world::Work {
+    void run() override {
+      std::this_thread::sleep_for(100ms);
+      thread = std::this_thread::get_id();
+    }
+    std::thread::id thread;
+  };
+  const std::vector works{std::make_shared<Nap>(), std::make_shared<Nap>()};
+  std::uint64_t started = 0;
+  std::uint64_t computed = 0;
+  Toy toy([&](core::Now, const world::Event& event, world::Effects& effects) {
+    for (; started < works.size(); ++started)
+      effects.push_back(world::Compute{{started}, "nap", works[started], world::Pool::agent, true});
+    if (core::base::holds_alternative<world::Computed>(event) && ++computed == works.size())
+      effects.push_back(world::Exited{0, ""});
+  });
+  EXPECT_EQ(open(quiet())->run(toy, nullptr, nullptr), 0);
+  EXPECT_EQ(works[0]->thread, std::this_thread::get_id());
+  EXPECT_NE(works[1]->thread, std::this_thread::get_id());
+}
+
 TEST(Loop, SignalsAreEventsAndHangupReloads) {
   auto config = quiet();
   int reloads = 0;

@@ -7,6 +7,7 @@
 #include "core/scheduler/applier.hpp"
 #include "core/scheduler/plan_checks.hpp"
 #include "core/scheduler/scheduler.hpp"
+#include "core/server/leader/scheduling/brief_plans.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/server/requests/dry_run.hpp"
 #include "core/state/gates.hpp"
@@ -93,6 +94,7 @@ void Scheduling::begin(Now now, Effects& effects) {
 
 void Scheduling::wake(Now now, Effects& effects) {
   failed(now, broker_.wake(now), effects);
+  results_.wake(now, effects);
   apply_next_plan(now, effects);
   if (unblock_failed_at_ <= now.instant) {
     unblock_failed_at_ = now.instant + unblock_failed_interval;
@@ -102,7 +104,8 @@ void Scheduling::wake(Now now, Effects& effects) {
 }
 
 Instant Scheduling::deadline() const {
-  return can_apply_plan() ? last_now_.instant : std::min(broker_.deadline(last_now_), unblock_failed_at_);
+  return can_apply_plan() ? last_now_.instant
+                          : std::min({broker_.deadline(last_now_), results_.deadline(), unblock_failed_at_});
 }
 
 void Scheduling::add_metrics(std::vector<base::Metric>& out) const {
@@ -155,7 +158,7 @@ void Scheduling::applied(Now now, const state::Command& command, const state::Ap
           if (is_of_waiting_update(leader_.state(), *what.eval)) return;
           if (auto waiting = untrack(what.eval->namespace_, what.eval->job_id))
             cancel(now, {*waiting}, "canceled because the job was changed", effects);
-          take(now, {*what.eval}, effects);
+          if (const auto stored = leader_.state().eval(what.eval->id)) take(now, stored, effects);
         } else if constexpr (std::same_as<T, state::DeregisterNodes> || std::same_as<T, state::UpdateEvals> ||
                              std::same_as<T, state::UpdateDesiredTransition> ||
                              std::same_as<T, state::UpdateRebalance>) {
@@ -246,8 +249,9 @@ void Scheduling::schedule(Now now, Effects& effects) {
       continue;
     }
     const std::uint64_t run = ++last_run_;
-    scheduler::Attempt attempt(delivery->eval);
-    runs_.emplace(run, Run{std::move(*delivery), std::move(attempt), {}});
+    Run& started = runs_[run];
+    started.attempt.emplace(delivery->eval);
+    started.delivery = std::move(*delivery);
     compute_plan(now, run, effects);
   }
 }
@@ -265,7 +269,8 @@ void Scheduling::compute_plan(Now now, std::uint64_t run, Effects& effects) {
   }
   auto work = std::make_shared<Planning>(leader_.state(), attempt.eval(), leader_.rng().fork(), now.wall, config,
                                          std::move(nodes));
-  effects.world.push_back(world::Compute{token, "schedule " + attempt.eval().type, work});
+  effects.world.push_back(world::Compute{token, "schedule " + attempt.eval().type, work, world::Pool::agent,
+                                         is_brief_to_plan(leader_.state(), attempt.eval())});
   computing_.emplace(token, std::pair{run, std::move(work)});
 }
 
