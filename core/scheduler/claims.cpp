@@ -1,6 +1,7 @@
 #include "core/scheduler/claims.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/scheduler/batch_work.hpp"
 #include "core/scheduler/disconnect.hpp"
@@ -79,13 +80,14 @@ void Classifier::classify_silent(Claim& claim, bool node_is_gone) const {
 
 void Classifier::classify_migrating(Claim& claim, const model::Node& node) const {
   const Allocation& alloc = *claim.alloc;
-  claim.standing = Standing::migrating;
+  const bool is_running = std::exchange(claim.standing, Standing::migrating) == Standing::running;
   claim.replace_at.reset();
   if (!job_.is_batch() || is_older(alloc, job_)) return;
-  if (alloc.desired_transition.reschedule.value_or(false)) reschedule(claim, next_attempt(alloc, now_));
-  // an allocation that already has a replacement does not count as done
-  else if (ends_batch_work(node, now_) && alloc.next_allocation.empty())
-    claim.standing = Standing::done;
+  if (alloc.desired_transition.reschedule.value_or(false)) return reschedule(claim, next_attempt(alloc, now_));
+  // A replaced allocation does not decide for its instance, unless it has reconnected and outlived the replacement.
+  const auto next = snapshot_.alloc(alloc.next_allocation);
+  const bool decides = alloc.next_allocation.empty() || (is_running && (next == nullptr || next->terminal()));
+  if (decides && ends_batch_work(node, now_)) claim.standing = Standing::done;
 }
 
 void Classifier::classify_ended(Claim& claim) const {
