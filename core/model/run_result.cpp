@@ -92,12 +92,17 @@ auto deciding_attempts(const Job& job, std::span<const Allocation* const> allocs
 
 }  // namespace
 
+// Reports below level 5 and imports from Nomad lack the flag. For them the description is a stored format.
+bool has_timed_out(const Allocation& alloc) {
+  return std::ranges::any_of(alloc.task_states, [](const auto& task) { return task.second.timed_out; }) ||
+         alloc.client_description == timeout_description;
+}
+
 RunResult attempt_result(const Allocation& alloc) {
   if (alloc.client_status != ClientStatus::complete) return RunResult::failed;
   const TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
   if (group == nullptr) return RunResult::cancelled;
-  // As in Nomad, this description is the only record of a timeout.
-  if (alloc.client_description == "allocation exceeded max_run_duration") return RunResult::timed_out;
+  if (has_timed_out(alloc)) return RunResult::timed_out;
   return was_cut_short(alloc, *group) ? RunResult::cancelled : RunResult::succeeded;
 }
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/model/run_result.hpp"
 #include "core/scheduler/disconnect.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/reconcile.hpp"
@@ -17,7 +18,7 @@ bool was_interrupted(const model::Allocation& alloc) {
   const bool told_to_stop = alloc.server_terminal() || alloc.is_migrating();
   const bool stopped_by_client = client_stop_time(*group) && away_since(alloc);
   // A kill needs no recorded cause, because a restore can erase the stop that led to it.
-  const bool ran_too_long = group->max_run_duration && alloc.client_description.contains("max_run_duration");
+  const bool ran_too_long = group->max_run_duration && model::has_timed_out(alloc);
   return (told_to_stop || stopped_by_client || !ran_too_long) && was_killed(alloc, *group);
 }
 

@@ -17,6 +17,7 @@
 #include "core/api/volumes/shapes.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/json_text.hpp"
+#include "core/model/run_result.hpp"
 #include "core/model/serving.hpp"
 
 namespace core::api {
@@ -136,12 +137,12 @@ describe::JsonShape make_event_alloc_shape() {
 
 // Most events are of allocations, so these are written without a JSON tree.
 std::string payload_text(const model::Allocation& alloc, std::string_view /*topic*/, bool /*deleted*/) {
-  constexpr std::string_view timeout = "allocation exceeded max_run_duration";
   describe::JsonWriter writer(false);
   writer.write({&made_once<make_event_alloc_shape>(), &alloc});
-  return fmt::format(
-      R"({{"Allocation":{}{}}})", writer.finish(),
-      alloc.client_description == timeout ? fmt::format(R"(,"Timeout":true,"TimeoutReason":"{}")", timeout) : "");
+  return fmt::format(R"({{"Allocation":{}{}}})", writer.finish(),
+                     model::has_timed_out(alloc)
+                         ? fmt::format(R"(,"Timeout":true,"TimeoutReason":"{}")", model::timeout_description)
+                         : "");
 }
 
 /// Returns the namespace capability that a topic requires.

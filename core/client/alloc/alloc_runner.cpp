@@ -9,6 +9,7 @@
 #include "core/client/services/consul_link.hpp"
 #include "core/client/volumes/volumes.hpp"
 #include "core/model/event_details.hpp"
+#include "core/model/run_result.hpp"
 #include "core/model/serving.hpp"
 
 namespace core::client {
@@ -71,6 +72,7 @@ AllocRunner::AllocRunner(Turn& turn, const Facilities& facilities, model::Alloca
   model::Allocation& own = placement_.alloc;
   own.unhealthy_checks = stored != nullptr ? stored->unhealthy_checks : std::vector<model::UnhealthyCheck>{};
   if (folder_.is_present()) life_ = Running{};
+  if (stored != nullptr && stored->ran_too_long) life_ = Stopping{.ran_too_long = true};
   if (placement_.group == nullptr) life_ = Refused{};
   if (is<Refused>() && !arrived_terminal(own, stored)) {
     own.client_status = model::ClientStatus::failed;
@@ -421,7 +423,8 @@ bool AllocRunner::write(Turn& turn) {
                        .network = network_.stored(),
                        .boot_id = folder_.boot_id(),
                        .unhealthy_checks = alloc().unhealthy_checks,
-                       .awaits_checks = awaits_checks_};
+                       .awaits_checks = awaits_checks_,
+                       .ran_too_long = is_timed_out()};
     for (const auto& [name, task] : tasks_.all()) stored.tasks.emplace(name, task.stored());
     record_.write(turn, alloc(), stored);
   } else {
@@ -437,14 +440,18 @@ void AllocRunner::sum_up() {
   placement_.alloc.tasks_stopping =
       !alloc().terminal() && tasks_.is_main_task_stopping(is_destroyed_ || is<Stopping>());
   if (model::serving_if_reachable(alloc()) != model::Serving::serving) awaits_checks_ = true;
-  const bool ran_too_long = (is<Stopping>() && base::get<Stopping>(life_).ran_too_long) ||
-                            (is<Ended>() && base::get<Ended>(life_).ran_too_long);
-  if (!ran_too_long || !tasks_.have_ended()) return;
+  if (!is_timed_out() || !tasks_.have_ended()) return;
   placement_.alloc.client_status = model::ClientStatus::complete;
-  placement_.alloc.client_description = "allocation exceeded max_run_duration";
+  placement_.alloc.client_description = model::timeout_description;
+  for (auto& [name, task] : placement_.alloc.task_states) task.timed_out = true;
 }
 
 // ---- accessors
+
+bool AllocRunner::is_timed_out() const {
+  return (is<Stopping>() && base::get<Stopping>(life_).ran_too_long) ||
+         (is<Ended>() && base::get<Ended>(life_).ran_too_long);
+}
 
 bool AllocRunner::awaits_deregistration() const {
   const auto group_awaits = [](const auto* state) {
