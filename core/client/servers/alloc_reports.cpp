@@ -120,6 +120,7 @@ void AllocReports::wake(Turn& turn) {
 
 void AllocReports::send_batch(Turn& turn, wire::rpc::AllocsUpdate update, const Hashes& sent) {
   ++last_number_;
+  if (!update.stranded.empty()) update.node_hash = registration_.node_hash();
   std::set<std::string> with_health;
   for (const model::Allocation& report : update.allocs) {
     // Even a call that fails may be applied, so the servers may no longer have the previous report.
@@ -142,6 +143,7 @@ void AllocReports::send_batch(Turn& turn, wire::rpc::AllocsUpdate update, const 
       [this, sent](Turn& next, const CallFailure& failure) {
         next.log(world::LogLevel::error, "error updating allocations", {{"error", failure.message}});
         for (const auto& [id, hash] : sent) unreported_.insert(id);
+        if (failure.code == wire::rpc::FailureCode::node_not_found) next.tell(NodeChanged{});
         report_at_ = next.now.instant + link_.retry_delay(next, failure, update_retry);
       });
 }

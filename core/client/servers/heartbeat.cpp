@@ -72,9 +72,11 @@ void Heartbeat::answered(Turn& turn, const wire::rpc::NodeHeard& heard) {
   identity_.signed_by_server(turn, heard.identity);
   // Send the next heartbeat early if the node identity is due for renewal before then.
   if (identity_.renew_at() > now) send_at_ = std::min(send_at_, identity_.renew_at());
+  // A stamp tests whether two agents share the node ID. Registering over the other one would restart that test.
   turn.tell(HeartbeatAnswered{.was_late = since_last > old_ttl + min_grace,
                               .stores_health = heard.stores_health,
-                              .wants_devices = heard.wants_devices});
+                              .wants_devices = heard.wants_devices,
+                              .node_hash = heard.stamp == 0 ? heard.node_hash : 0});
 }
 
 void Heartbeat::failed(Turn& turn, const CallFailure& failure) {

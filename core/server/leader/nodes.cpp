@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/describe/hash.hpp"
 #include "core/keyring/identities.hpp"
 #include "core/keyring/node_identities.hpp"
 #include "core/model/node_pool.hpp"
@@ -78,6 +79,17 @@ std::vector<model::NodeEvent> new_events_of(const model::Node& registered, const
   return out;
 }
 
+// Covers the fields that the node's client decides. A restore can bring back earlier values of them.
+std::uint64_t registration_hash(const model::Node& node) {
+  describe::Hasher hasher;
+  const auto add = [&](const auto&... fields) { (hasher.add(describe::hash_of(fields)), ...); };
+  add(node.datacenter, node.name, node.http_addr, node.tls_enabled, node.attributes, node.node_resources,
+      node.reserved_resources, node.links, node.meta, node.node_class, node.node_pool, node.drivers, node.host_volumes,
+      node.csi_controller_plugins, node.csi_node_plugins, node.gc_volumes_on_node_gc, node.node_max_allocs,
+      node.impairment);
+  return hasher.value();
+}
+
 }  // namespace
 
 Nodes::Nodes(Leader& leader)
@@ -99,6 +111,7 @@ void Nodes::applied(Now, const state::Command& command, const state::Applied&, E
       if (leader_.state().node(id) != nullptr) continue;
       heartbeats_.forget(id);
       twins_.forget(id);
+      hashes_.erase(id);
     }
   };
   if (const auto* gone = base::get_if<state::DeregisterNodes>(&command)) forget(gone->node_ids);
@@ -270,8 +283,15 @@ void Nodes::reply_heard(Now now, const Caller& caller, const std::string& node_i
   heard.ineligible = node && node->scheduling_eligibility == model::Eligibility::ineligible;
   heard.stores_health = leader_.knows(level_of_health_reports);
   heard.wants_devices = node && node->node_resources.devices.empty() && leader_.knows(level_of_devices);
+  if (node) heard.node_hash = hash_of(*node);
   if (node && with_identity && may_sign(now.instant)) heard.identity = sign_identity(now, *node);
   reply(caller, std::move(heard), effects);
+}
+
+std::uint64_t Nodes::hash_of(const model::Node& node) {
+  NodeHash& known = hashes_[node.id];
+  if (known.modify_index != node.modify_index) known = {node.modify_index, registration_hash(node)};
+  return known.hash;
 }
 
 // How long the node is to be waited for: as long as the most patient of the groups that run there. Nothing: it is down.
@@ -356,6 +376,9 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& 
   // Its registration must find the allocations that jobs wait for, in order to evaluate those jobs.
   if (state::is_awaited(*node))
     return refuse(caller, FailureCode::refused, "the node must register before it updates allocations", effects);
+  // Replacements of stranded allocations would be placed on the same node, if the state does not show its trouble.
+  if (body.node_hash != 0 && body.node_hash != hash_of(*node))
+    return refuse(caller, FailureCode::node_not_found, "the node's registration is outdated", effects);
   if (body.allocs.size() > max_allocs_a_report)
     return refuse(caller, FailureCode::refused, "too many allocations in one update", effects);
   // Reports of many nodes share an entry, so one that cannot be stored must not get into it.
