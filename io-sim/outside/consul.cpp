@@ -166,6 +166,7 @@ void Consul::run_checks(core::Instant now, const std::function<bool(const std::s
     const char* const status = passes(host_and_target(target).first) ? "passing" : "critical";
     if (check.at("Status").as_string() != status) ++changes_;
     check["Status"] = status;
+    check["Output"] = target + " is " + status;
   }
 }
 

@@ -11,6 +11,10 @@ variable "only_serving" {
   default = true
 }
 
+variable "interval" {
+  default = "1s"
+}
+
 variable "canary" {
   default = 0
 }
@@ -41,7 +45,7 @@ job "front" {
       check {
         type     = "http"
         path     = "/health"
-        interval = "1s"
+        interval = var.interval
         timeout  = "1s"
       }
     }

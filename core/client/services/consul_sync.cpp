@@ -38,6 +38,13 @@ CheckStatus ConsulSync::status_of(const std::string& check_id) const {
   return found->second.status == "warning" ? CheckStatus::warning : CheckStatus::critical;
 }
 
+// Each failure of a check that Consul runs has an output. A script may fail without one.
+bool ConsulSync::has_initial_status(const std::string& check_id) const {
+  return has_consul() && status_of(check_id) == CheckStatus::critical &&
+         link_.get()->registry().results().at(check_id).output.empty() &&
+         scripts_.status_of(check_id) != CheckStatus::critical;
+}
+
 bool ConsulSync::is_deregistering(const std::string& alloc_id) const {
   consul::Consul* const agent = link_.get();
   return agent != nullptr && agent->is_there() && agent->registry().is_deregistering(consul_service_prefix(alloc_id));

@@ -78,6 +78,7 @@ void HealthWatch::read_consul(Turn& turn, std::set<std::string>& to_judge) {
     for (const ConsulCheck& check : consul_.checks_of(alloc_id)) {
       const auto one = checks.find(check.watched.id);
       if (one == checks.end() || (!one->second.check.is_in_consul && check.direct)) continue;
+      one->second.check.is_initial = consul_.has_initial_status(one->first);
       take_status(turn, alloc_id, one->second, consul_.status_of(one->first), turn.now.instant);
       to_judge.insert(alloc_id);
     }

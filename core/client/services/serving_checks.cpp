@@ -69,7 +69,7 @@ void ServingChecks::follow(Instant now, const AllocRunner& runner, std::span<con
     while (entries_.contains(key)) ++std::get<int>(key);
     const auto known = before.find(key);
     Entry& entry = entries_[key] = known != before.end() ? known->second : first_entry(runner, check);
-    entry.check_id = check.id;
+    if (std::exchange(entry.check_id, check.id) != check.id) entry.unknown_at = now;
     entry.is_ignored = check.on_update == "ignore";
     entry.service_id = check.service_id;
     if (known == before.end()) entry.run_seen_at = now;
@@ -86,10 +86,13 @@ void ServingChecks::follow(Instant now, const AllocRunner& runner, std::span<con
 }
 
 void ServingChecks::take(Instant now, const WatchedCheck& check) {
-  if (check.status == CheckStatus::unknown) return;
   for (auto& [key, entry] : entries_) {
     if (entry.check_id != check.id) continue;
-    if (check.status == CheckStatus::critical)
+    // The wait is limited, because with Consul's `discard_check_output` every failure looks like the initial status.
+    if (check.is_initial && entry.verdict == Verdict::passing && now < entry.unknown_at + check.lag) continue;
+    if (check.status == CheckStatus::unknown)
+      entry.unknown_at = now;
+    else if (check.status == CheckStatus::critical)
       take_failure(now, entry);
     else
       take_pass(now, check, entry);
