@@ -122,7 +122,8 @@ void Drivers::on(Turn& turn, const drivers::Found& found) {
         turn, "Driver",
         found.health_description.empty() ? (found.healthy ? "Healthy" : "Unhealthy") : found.health_description,
         {{"driver", found.driver}});
-  node_.change(turn, [&](model::Node& node) { set_driver(node, found, turn.now.wall); });
+  if (found.detected || before != node_.get().drivers.end())
+    node_.change(turn, [&](model::Node& node) { set_driver(node, found, turn.now.wall); });
   entry.is_detected = true;
   turn.tell(DriverDetected{});
 }

@@ -107,6 +107,7 @@ class Restarts final : public Promise {
   }
 
   static bool gave_up(const model::TaskState& state) {
+    if (!state.failed) return false;  // reading the events would unpack them
     const auto has = [&](const char* type) {
       return std::ranges::find(state.events, type, &model::TaskEvent::type) != state.events.end();
     };
@@ -114,7 +115,7 @@ class Restarts final : public Promise {
     const bool has_no_secret = std::ranges::any_of(state.events, [](const model::TaskEvent& event) {
       return event.display_message.starts_with("secrets: failed executing plugin");
     });
-    return state.failed && has("Not Restarting") && has("Terminated") && !has("Driver Failure") && !has_no_secret;
+    return has("Not Restarting") && has("Terminated") && !has("Driver Failure") && !has_no_secret;
   }
 
   static bool has_attempts(const model::Allocation& alloc, const std::string& name, const model::TaskState& state) {
