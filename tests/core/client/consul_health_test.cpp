@@ -178,6 +178,17 @@ TEST(ConsulServing, FollowsTheCheckForTheWholeLifeAndKeepsItsVerdictWhileConsulI
   EXPECT_EQ(rig.serving_after("critical", 1min), model::Serving::serving);
 }
 
+// This Consul never shows an output, like one with `discard_check_output`.
+TEST(ConsulServing, WaitsForOneRunOfACheckThatConsulHadLost) {
+  BesideConsul rig;
+  rig.deploy(job_with_consul_check());
+  ASSERT_EQ(rig.serving_after("passing", 20s), model::Serving::serving);
+  rig.http_bodies_["/v1/agent/checks"] = "{}";
+  rig.run(2s);
+  EXPECT_EQ(rig.serving_after("critical"), model::Serving::serving);
+  EXPECT_EQ(rig.serving_after("critical", 3s), model::Serving::checks_failing);
+}
+
 TEST(ConsulServing, CostsOneRequestASecondAndNoReport) {
   BesideConsul rig;
   rig.deploy(job_with_consul_check());

@@ -1,6 +1,7 @@
 // Tests the steps before a task starts, such as volumes and artifacts, with a complete client.
 #include <gtest/gtest.h>
 
+#include "core/model/run_result.hpp"
 #include "tests/core/client/rig.hpp"
 
 namespace tests {
@@ -262,6 +263,12 @@ TEST(Allocations, EndWhenTheirGroupHasRunForAsLongAsItMay) {
   EXPECT_EQ(rig.running("a1"), 0);
   EXPECT_EQ(rig.told("a1").client_status, model::ClientStatus::complete);
   EXPECT_EQ(rig.told("a1").client_description, "allocation exceeded max_run_duration");
+  model::Allocation reworded = rig.told("a1");
+  reworded.client_description = "out of time";
+  EXPECT_TRUE(model::has_timed_out(reworded));
+  model::Allocation of_level_4 = rig.told("a1");
+  of_level_4.task_states.at("t").timed_out = false;
+  EXPECT_TRUE(model::has_timed_out(of_level_4));
 }
 
 TEST(Allocations, LoseTheirFoldersWhereThereAreTooMany) {
