@@ -22,7 +22,17 @@ constexpr std::size_t max_placements_an_entry = 4096;  // a few megabytes
 constexpr Duration follow_up_wait = 1min;
 constexpr Duration follow_up_spread = 5min;
 constexpr Duration unblock_failed_interval = 60s;
+constexpr Duration first_conflict_wait = 2s;
 constexpr const char* superseded = "canceled after more recent eval was processed";
+
+// Whether the blocked evaluation is new, and the first that rejected plans have caused. Such conflicts usually pass
+// with the competing evaluations, whereas repeated ones may come from a node that rejects every plan.
+bool is_first_conflict(const state::State& state, const model::Evaluation& eval) {
+  if (eval.triggered_by != model::EvalTrigger::max_plan_attempts || eval.modify_index != eval.create_index)
+    return false;
+  const auto previous = state.eval(eval.previous_eval);
+  return previous != nullptr && previous->triggered_by != model::EvalTrigger::max_plan_attempts;
+}
 
 // Whether a volume may be usable now on any node: it is new or free, or a controller is back.
 bool may_free_volumes(const state::State& state, const state::Command& command) {
@@ -89,7 +99,7 @@ void Scheduling::begin(Now now, Effects& effects) {
                          [&](const state::Ref<model::Evaluation>& eval) { restored.push_back(eval); });
   for (const state::Ref<model::Evaluation>& eval : restored) take(now, eval, effects);
   look_again_at_blocked(now);
-  unblock_failed_at_ = now.instant + unblock_failed_interval;
+  unblock_failed_at_ = std::min(unblock_failed_at_, now.instant + unblock_failed_interval);
 }
 
 void Scheduling::wake(Now now, Effects& effects) {
@@ -196,6 +206,8 @@ void Scheduling::take(Now now, const state::Ref<model::Evaluation>& eval, Effect
   if (eval->status == model::EvalStatus::pending) return enqueue(now, *eval);
   if (eval->status == model::EvalStatus::canceled) return broker_.drop_delayed(eval->id);
   if (eval->status != model::EvalStatus::blocked) return;
+  if (is_first_conflict(leader_.state(), *eval))
+    unblock_failed_at_ = std::min(unblock_failed_at_, now.instant + first_conflict_wait);
   // A woken evaluation that has yet to run will see a later state than this one saw, so it replaces this one.
   const BlockedEvals::Blocked blocked =
       broker_.has_woken_other_than(*eval) ? BlockedEvals::Blocked{nullptr, eval} : block(eval);
