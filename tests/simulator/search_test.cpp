@@ -96,6 +96,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"device-after-false-exit", "lxc of client-2 gives wrong responses during WaitTask"},
         Found{"destroyed-without-exit-status", "calls to the driver and device plugins are back to normal"},
         Found{"replaced-after-false-exit", "lxc of client-2 gives wrong responses during WaitTask"},
+        Found{"left-before-import", "the state is restored from a snapshot"},
         Found{"lost-before-restore", "the state is restored from a snapshot"},
         Found{"dispatched-beside-unseen-peer", "dispatch gen-2 with token t3, 3 times concurrently"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {

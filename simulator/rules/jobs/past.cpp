@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/model/stop_reason.hpp"
 #include "simulator/rules/jobs/promise.hpp"
 
 namespace simulator::promises {
@@ -32,10 +33,11 @@ bool lost_its_leader(const model::Allocation& alloc) {
 }
 
 // Whether the change stops the allocation as drained. The drain may have ended while the plan was in flight. A state
-// that already has the stop comes from a snapshot, which may no longer show the drain.
+// that already has the stop comes from a snapshot, which may no longer show the drain. Only the reason then tells an
+// operator's drain from an agent that left.
 bool stops_as_drained(const Change& change, const model::Allocation& alloc) {
   return change.was_right([&](const State& state) {
-    return state.index() >= alloc.modify_index ? is_migrating(alloc)
+    return state.index() >= alloc.modify_index ? is_migrating(alloc) && stop_reason(alloc) == model::StopReason::drained
                                                : is_drained_for_good(state, alloc.id, WallTime{alloc.modify_time});
   });
 }
