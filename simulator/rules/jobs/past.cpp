@@ -42,6 +42,13 @@ bool stops_as_drained(const Change& change, const model::Allocation& alloc) {
   });
 }
 
+// Whether the change stops an allocation that has reconnected and outlived its replacement.
+bool is_stopped_after_return(const Change& change, const model::Allocation& before, const model::Allocation& after) {
+  const Alloc next = change.after.alloc(after.next_allocation);
+  return after.server_terminal() && before.client_status == model::ClientStatus::running &&
+         (next == nullptr || next->terminal());
+}
+
 }  // namespace
 
 bool was_cut_short(const model::Allocation& alloc) {
@@ -131,7 +138,8 @@ void Past::take_ending(const Change& change, const Alloc& before, const model::A
   if ((is_evicted || is_moved) && !follows_policy && before->client_status == model::ClientStatus::failed &&
       after.job->type != "sysbatch")
     endings_[{after.job->create_index, after.task_group}].erase(place_of(after));
-  if (before->terminal() || !after.terminal() || runs_beside(after) || !after.next_allocation.empty()) return;
+  if (before->terminal() || !after.terminal() || runs_beside(after)) return;
+  if (!after.next_allocation.empty() && (follows_policy || !is_stopped_after_return(change, *before, after))) return;
   Ending ending{.version = after.job->version, .index = after.modify_index};
   if (after.server_terminal()) {
     if (after.job->type != "batch") return;

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/stop_reason.hpp"
 #include "simulator/rules/jobs/promise.hpp"
 
 namespace simulator::promises {
@@ -36,10 +37,13 @@ void Past::restart(WallTime now, const State& replaced, const State& restored) {
 
 void Past::infer_endings(const State& state, const Group& group) {
   const model::Job& job = *group.job;
+  // A replacement that has given way to the reconnected original does not tell how the instance ended.
+  const auto rank = [](const model::Allocation& one) {
+    return std::pair(stop_reason(one) != model::StopReason::reconnect, one.create_index);
+  };
   std::map<std::string, Alloc> newest;  // keyed by place_of()
   for (const Alloc& alloc : group.allocs)
-    if (Alloc& known = newest[place_of(*alloc)]; known == nullptr || known->create_index < alloc->create_index)
-      known = alloc;
+    if (Alloc& known = newest[place_of(*alloc)]; known == nullptr || rank(*known) < rank(*alloc)) known = alloc;
   const std::deque<EarlierState> none;
   Change ends{{}, state, state, none};
   for (const auto& [place, alloc] : newest) {
