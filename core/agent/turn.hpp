@@ -105,7 +105,7 @@ struct Turn {
 
   void notify(Notice notice) { notices.push_back(std::move(notice)); }
   void route(ApiRequest request, bool timed_out = false) { dispatcher.route(*this, std::move(request), timed_out); }
-  void carry_out(ApiRequest& request, api::Outcome&& outcome) {
+  void carry_out(ApiRequest& request, api::Outcome outcome) {
     dispatcher.carry_out(*this, request, std::move(outcome));
   }
   std::unique_ptr<api::View> view() { return dispatcher.view(*this); }
