@@ -11,7 +11,7 @@ namespace {
 
 constexpr const char* io_error = "Input/output error";
 constexpr const char* no_space = "No space left on device";
-constexpr std::uint64_t most_unpacked_bytes = 2 << 20;  // of a disk; small runs spend no time on packing
+constexpr std::uint64_t most_unpacked_bytes = 1 << 20;  // of a disk; small runs spend no time on packing
 
 std::string_view parent(std::string_view path) {
   const auto slash = path.rfind('/');

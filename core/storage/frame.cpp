@@ -163,13 +163,15 @@ void FrameBuilder::entry(const raft::Entry& entry) {
 }
 
 FrameBuilder& FrameBuilder::append(const FrameBuilder& other) {
+  reserve(0, other.size());
   frame_ += other.body();
   records_ += other.records_;
   return *this;
 }
 
 void FrameBuilder::reserve(std::size_t entries, std::size_t bytes) {
-  frame_.reserve(frame_extent(size() + entries * (record_header + entry_fixed) + bytes));
+  constexpr std::size_t other_records = 256;  // without room for a hard state and the like, the frame would double
+  frame_.reserve(frame_extent(size() + other_records + entries * (record_header + entry_fixed) + bytes));
 }
 
 std::string FrameBuilder::frame(std::uint64_t segment, std::uint64_t offset, std::uint64_t number) && {

@@ -58,6 +58,7 @@ std::optional<std::string> Files::read(const std::string& path) {
   in.read(text.data(), static_cast<std::streamsize>(text.size()));
   text.resize(static_cast<std::size_t>(in.gcount()));
   if (text.size() > max_bytes) return std::nullopt;
+  text.shrink_to_fit();
   return texts_.emplace(path, std::move(text)).first->second;
 }
 
