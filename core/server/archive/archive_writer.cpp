@@ -86,6 +86,8 @@ ArchiveContents contents_of(const raft::Snapshot& snapshot) {
                       snapshot.meta.term.value,
                       snapshot.chunks,
                       {{"Format", "nomad-cpp"}, {"FormatVersion", storage::version_of(snapshot)}}};
+  constexpr std::uint64_t mostly_zstd_from = 512 << 10;  // the start of a snapshot is never compressed
+  out.is_compressed = snapshot.level >= level_of_compression && snapshot.bytes() > mostly_zstd_from;
   out.state.insert(out.state.begin(), std::make_shared<const std::string>(storage::encode_header(snapshot)));
   return out;
 }
@@ -123,14 +125,11 @@ std::expected<SavedArchive, std::string> write_archive(ArchiveContents contents,
 }
 
 std::expected<SavedArchive, std::string> save_archive(state::State state, raft::SnapshotMeta meta, WallTime made) {
-  constexpr std::size_t chunk_bytes =
-      (256 << 10) - 16;  // sealed, it fits the memory that a piece of the archive takes next
-  const bool has_zstd = state.level().level >= level_of_compression;
+  constexpr std::size_t chunk_bytes = 256 << 10;
   BuildSnapshot build(std::move(state), std::move(meta), chunk_bytes, {.compressed = true}, nullptr, unknown_origin);
   build.run();
   if (!build.error().empty()) return std::unexpected(build.error());
   ArchiveContents contents = contents_of(*build.take());
-  contents.is_compressed = has_zstd && contents.state.size() > 3;  // the header and the first chunk never are
   return write_archive(std::move(contents), made, max_archive_bytes);
 }
 

@@ -7,6 +7,7 @@
 #include "core/server/consensus/compression.hpp"
 #include "core/server/consensus/entries.hpp"
 #include "core/server/consensus/record_stream.hpp"
+#include "core/server/consensus/snapshot_steps.hpp"
 #include "core/state/dump.hpp"
 #include "core/state/record.hpp"
 #include "core/state/restore.hpp"
@@ -62,46 +63,50 @@ raft::SnapshotRef snapshot_of(const state::State& state, raft::SnapshotMeta meta
       raft::Snapshot{std::move(meta), {writer.chunks().begin(), writer.chunks().end()}, level_to_read(state)});
 }
 
-/// Writes chunks, and reads each one back at once. The rows that it reads are hashed and freed.
+std::deque<raft::Payload> ChunkWriter::next() {
+  is_done_ = dump_.resume([&](const state::Record& record) { return writer_.add(record), writer_.chunks().empty(); });
+  if (is_done_) writer_.finish();
+  return std::exchange(writer_.chunks(), {});
+}
+
+ChunkVerifier::ChunkVerifier(raft::Index index, std::uint64_t state_hash)
+    : index_(index), state_hash_(state_hash), reader_(index, adding_to(restore_)) {}
+
+std::expected<void, std::string> ChunkVerifier::add(const std::deque<raft::Payload>& chunks, bool are_last) {
+  const auto unreadable = [](const std::string& why) {
+    return std::unexpected("the snapshot cannot be read back: " + why);
+  };
+  for (const raft::Payload& chunk : chunks)
+    if (const auto read = reader_.add(*chunk, UINT64_MAX); !read) return unreadable(read.error());
+  if (!are_last) return {};
+  if (const auto read = reader_.finish(); !read) return unreadable(read.error());
+  const auto opened = finished(restore_, index_);
+  if (!opened) return unreadable(opened.error());
+  if (opened->hash() != state_hash_)
+    return std::unexpected("the snapshot does not match the state that it was taken from");
+  return {};
+}
+
+/// Writes chunks, and reads each one back at once.
 class BuildSnapshot::Building {
  public:
   Building(state::State state, raft::Index index, std::size_t chunk_bytes, bool compresses)
-      : state_(std::move(state)), index_(index), writer_(index, chunk_bytes, compresses) {}
+      : verifier_(index, state.hash()), writer_(std::move(state), index, chunk_bytes, compresses) {}
 
   /// Adds chunks to `out` until it has more than `enough`. Returns true if it has added the last.
   std::expected<bool, std::string> fill(std::deque<raft::Payload>& out, std::size_t enough) {
-    std::deque<raft::Payload>& written = writer_.chunks();
-    bool is_whole = false;
-    while (!is_whole && out.size() <= enough) {
-      is_whole = dump_.resume([&](const state::Record& record) { return writer_.add(record), written.empty(); });
-      if (is_whole) writer_.finish();
-      for (; !written.empty(); written.pop_front()) {
-        if (const auto read = reader_.add(*written.front(), UINT64_MAX); !read) return unreadable(read.error());
-        out.push_back(written.front());
-      }
+    while (!writer_.is_done() && out.size() <= enough) {
+      const std::deque<raft::Payload> chunks = writer_.next();
+      out.insert(out.end(), chunks.begin(), chunks.end());
+      if (const auto read = verifier_.add(chunks, writer_.is_done()); !read) return std::unexpected(read.error());
     }
-    if (!is_whole) return false;
-    if (const auto read = reader_.finish(); !read) return unreadable(read.error());
-    const auto opened = finished(restore_, index_);
-    if (!opened) return unreadable(opened.error());
-    if (opened->hash() != state_.hash())
-      return std::unexpected("the snapshot does not match the state that it was taken from");
-    return true;
+    return writer_.is_done();
   }
-
-  std::uint64_t plain_bytes() const { return reader_.plain_bytes(); }
+  std::uint64_t plain_bytes() const { return verifier_.plain_bytes(); }
 
  private:
-  static std::unexpected<std::string> unreadable(const std::string& why) {
-    return std::unexpected("the snapshot cannot be read back: " + why);
-  }
-
-  state::State state_;
-  raft::Index index_;
-  state::Dump dump_{state_};
-  RecordWriter writer_;
-  state::Restore restore_{state::Restore::Keeps::only_the_hash};
-  RecordReader reader_{index_, adding_to(restore_)};
+  ChunkVerifier verifier_;
+  ChunkWriter writer_;
 };
 
 BuildSnapshot::BuildSnapshot(state::State state, raft::SnapshotMeta meta, std::size_t chunk_bytes, PureResults* shared,
