@@ -208,7 +208,7 @@ class Bench:
                               capture_output=True, text=True, check=False)
         took = time.monotonic() - began
         if verb == "restore":
-            self.idle()  # the clients fetch their allocations again
+            time.sleep(10 + self.arguments.allocs / 5000)  # the servers pace the clients, which fetch all allocations again
         if done.returncode != 0 or self.term() != term:
             raise Failed(f"snapshot {verb}: {self.term() - term} elections. {done.stderr}")
         growth = " / ".join(f"{usage_of(one.process)[2] / size:.2f}" for one, size in zip(self.servers, before))

@@ -37,7 +37,8 @@ std::string without_places(const std::string& path) {
 // Freeing a million rows takes seconds. A worker gets the last copy of a large state that is about to be replaced.
 void free_elsewhere(const state::State& state, const Consensus::Tokens& tokens, world::Effects& effects) {
   if (state.is_large())
-    effects.push_back(world::Compute{tokens.compute(), "free a replaced state", work_of([state] {})});
+    effects.push_back(
+        world::Compute{tokens.compute(), "free a replaced state", work_of([state] {}), world::Pool::large_requests});
 }
 
 // Of the log and of the snapshots: a server without it takes a new id.

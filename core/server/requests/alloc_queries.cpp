@@ -135,12 +135,21 @@ void AllocQueries::on(Turn& turn, const Consensus::StateReplaced&) {
   refresh_some(turn);
 }
 
-// After a restore each client fetches all its allocations. All at once, that would delay heartbeats for many seconds.
+// After a restore each client fetches all its allocations, and reports on them. Unpaced, that overloads the servers
+// until they lose their leader.
 void AllocQueries::refresh_some(Turn& turn) {
-  constexpr int nodes_at_once = 16;
-  for (int done = 0; done < nodes_at_once && !to_refresh_.empty(); ++done, to_refresh_.pop_back())
-    answer_waiting(turn, to_refresh_.back());
-  refresh_at_ = to_refresh_.empty() ? Instant::never() : turn.now.instant + 100ms;
+  constexpr Duration time_per_alloc = 500us;
+  Duration pause{};
+  for (; pause < 100ms && !to_refresh_.empty(); to_refresh_.pop_back()) {
+    const std::string& node_id = to_refresh_.back();
+    const std::size_t waiting = waits_.count_of(node_id);
+    answer_waiting(turn, node_id);
+    std::int64_t allocs = 1;
+    if (waits_.count_of(node_id) < waiting)
+      state().allocs_changed_on_node(node_id, 0, [&](std::string_view, std::uint64_t) { ++allocs; });
+    pause += allocs * time_per_alloc;
+  }
+  refresh_at_ = to_refresh_.empty() ? Instant::never() : turn.now.instant + pause;
 }
 
 void AllocQueries::on(Turn& turn, const Consensus::LeadershipChanged&) {
