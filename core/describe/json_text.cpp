@@ -71,13 +71,7 @@ inline void JsonWriter::put(std::string_view bytes) {
   }
 }
 
-// Doubling would copy a long text, and touch twice its memory. Memory that is not written costs nothing.
-void JsonWriter::flush() {
-  constexpr std::size_t long_bytes = std::size_t{256} << 10;
-  constexpr std::size_t room_for_long_text = std::size_t{8} << 20;
-  if (text_.size() >= long_bytes && text_.capacity() < room_for_long_text) text_.reserve(room_for_long_text);
-  text_.append(buffer_.data(), std::exchange(used_, 0));
-}
+void JsonWriter::flush() { text_.append(buffer_.data(), std::exchange(used_, 0)); }
 
 void JsonWriter::new_line() {
   put('\n');
