@@ -95,11 +95,14 @@ std::optional<std::string> Holdings::add(const model::AllocatedResources& resour
 
 std::optional<std::string> Holdings::collision_of(const model::AllocatedResources& resources) const {
   const std::vector<model::HostPort> ports = model::host_ports_of(resources);
-  for (auto port = ports.begin(); port != ports.end(); ++port) {
+  std::multimap<std::int32_t, const model::HostPort*> earlier;
+  for (const model::HostPort& port : ports) {
     // A port that shares may repeat any other port of its own allocation.
-    const auto is_same = [&](const model::HostPort& own) { return model::is_same_port(own, *port); };
-    if (held(port->address, port->number, port->shares) || (!port->shares && std::any_of(ports.begin(), port, is_same)))
-      return fmt::format("reserved port collision: {}", port->number);
+    const auto is_same = [&](const auto& own) { return model::is_same_port(*own.second, port); };
+    const auto [first, end] = earlier.equal_range(port.number);
+    if (held(port.address, port.number, port.shares) || (!port.shares && std::any_of(first, end, is_same)))
+      return fmt::format("reserved port collision: {}", port.number);
+    if (&port != &ports.back()) earlier.emplace(port.number, &port);
   }
   std::set<std::uint16_t> cores = assigned_cores_;
   std::set<std::tuple<std::string_view, std::string_view, std::string_view>> devices;
