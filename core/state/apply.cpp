@@ -86,7 +86,7 @@ Apply::Error Apply::on(const RestoreSnapshot& command) {
       return "another restore has started, or leadership was lost during the restore";
     if (parts.size() != command.part)
       return fmt::format("received part {} of the snapshot, expected part {}", command.part, parts.size());
-  } else {
+  } else if (!command.last || command.new_index == 0) {
     tables_.drop_restore_parts();
     if (command.restore_id.empty()) return {};
   }
@@ -122,6 +122,7 @@ std::expected<Tables, std::string> restored_in_stages(Tables current, const Rest
   if (last.new_index > max_restored_index) return std::unexpected("the snapshot index is too large");
   if (last.new_index < index) return std::unexpected("too many other writes were made during the restore");
   index = last.new_index;
+  if (last.part == 0) current.drop_restore_parts();
   current.add_restore_part(std::make_shared<const RestorePart>(RestorePart{last.restore_id, last.entries, index}));
   return current.staged()->tables();
 }

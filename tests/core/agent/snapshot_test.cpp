@@ -75,19 +75,17 @@ TEST_F(Snapshots, AreTakenAsAReloadSays) {
   EXPECT_TRUE(wait_for([&] { return server(0).snapshots().taken >= 2; }, 1s));
 }
 
-TEST_F(Snapshots, TooLargeForAFollowerTheyAreRefusedAtOnceWithTheLeadersAddress) {
+TEST_F(Snapshots, AFollowerPassesThemOnAtAnySizeButNoOtherBody) {
   start(3);
   const std::string large(wire::rpc::max_frame_bytes, 'x');
-  const Reply refused = answer(follower(), "PUT", route, large, 1s);
+  const Reply refused = answer(follower(), "PUT", "/v1/jobs", large, 1s);
   EXPECT_EQ(refused.status, 413);
   const std::string wanted = "-address=http://10.0.0." + std::to_string(*leader() + 1) + ":4646";
   EXPECT_NE(refused.body.find(wanted), std::string::npos) << refused.body;
-  // The leader takes it and looks into it, and so it does with one that just fits.
   const Reply looked_at = answer(*leader(), "PUT", route, large);
   EXPECT_EQ(looked_at.status, 400);
   EXPECT_NE(looked_at.body.find("expected a gzip file"), std::string::npos) << looked_at.body;
-  const Reply fits = answer(follower(), "PUT", route, large.substr(4096));
-  EXPECT_EQ(fits.body, looked_at.body);
+  EXPECT_EQ(answer(follower(), "PUT", route, large).body, looked_at.body);
 }
 
 TEST_F(Snapshots, ARestoreThatIsGivenUpLeavesNothingInTheState) {

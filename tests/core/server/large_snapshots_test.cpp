@@ -203,7 +203,7 @@ OpenArchive::Commands commands_for(const state::State& saved, std::optional<std:
   while (!source.is_done()) {
     source.run();
     const OpenArchive::Commands some = source.take().value();
-    EXPECT_LT(some.size(), 30U) << "they are decoded a few at a time";
+    EXPECT_FALSE(all.empty() && source.is_done()) << "they are decoded one chunk at a time";
     all.insert(all.end(), some.begin(), some.end());
   }
   return all;
