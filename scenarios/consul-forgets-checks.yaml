@@ -1,4 +1,4 @@
-# Consul loses its state again and again, and clients restart while they register their checks anew.
+# Consul repeatedly loses its state, and clients restart while they register their checks.
 name: consul-forgets-checks
 about: >
   Consul shows a check as critical until its first run. If that counted as a failure, a drain would stop a working
