@@ -5,8 +5,6 @@
 #include <chrono>
 #include <csignal>
 #include <deque>
-#include <iterator>
-#include <mutex>
 #include <utility>
 #include <variant>
 
@@ -21,6 +19,7 @@
 #include "io-real/disk/memory_disk.hpp"
 #include "io-real/dns/server.hpp"
 #include "io-real/loop/audit_file.hpp"
+#include "io-real/loop/event_queue.hpp"
 #include "io-real/loop/log_line.hpp"
 #include "io-real/loop/memory.hpp"
 #include "io-real/loop/relay_sockets.hpp"
@@ -38,8 +37,9 @@ namespace world = core::world;
 
 namespace {
 
-// How many events are handled before sockets and timers get their turn.
+// How many events are handled, and for how long, before sockets and timers get their turn.
 constexpr std::size_t events_a_turn = 256;
+constexpr std::chrono::milliseconds longest_turn{50};
 // After a turn with this many events, thousands of sockets may be waiting to be read.
 constexpr std::size_t events_of_a_busy_turn = 32;
 // The result of brief work may start more of it.
@@ -65,18 +65,16 @@ bool holds_a_large_state(const world::DirectoryRead& read) {
 
 struct Loop::Impl {
   explicit Impl(LoopConfig wanted) : config(std::move(wanted)) {}
-  ~Impl();
+  ~Impl() { queue.close(); }
 
   std::expected<void, std::string> open();
   std::expected<void, std::string> open_ports();
   std::int32_t run(world::Machine& machine, HostCarrier* host, Observer* observer);
-  std::size_t post(world::Event event);
-  void when_handled(std::function<void()> then);
-  void call_waiters();
+  std::size_t post(world::Event event) { return queue.post(std::move(event)); }
   void take_in(world::Event event);
   void turn();
   void run_brief_work();
-  void post_turn();
+  void handle_next();
   void wake_if_due();
   void tell(const world::Event& event);
   void take_up(const world::Reloaded& reloaded);
@@ -171,14 +169,7 @@ struct Loop::Impl {
   ServiceNotifier service{config.service};
   asio::steady_timer beat_timer{context};
 
-  std::mutex mutex;
-  std::deque<world::Event> inbox;                                       // guarded by mutex
-  bool turn_posted = false;                                             // guarded by mutex
-  bool ended = false;                                                   // guarded by mutex
-  std::uint64_t posted = 0;                                             // guarded by mutex
-  std::deque<std::pair<std::uint64_t, std::function<void()>>> waiters;  // for that many events; guarded by mutex
-
-  std::deque<world::Event> taken;     // out of the inbox, and not told yet
+  EventQueue queue{[this] { asio::post(context, [this] { turn(); }); }};
   std::vector<world::Compute> brief;  // waits until the events before it are told
   core::Instant brief_paused_until;
   std::deque<net::AgentTls> read_again;  // for each Reloaded that is not told yet
@@ -208,11 +199,6 @@ struct Loop::Impl {
   std::unique_ptr<telemetry::Inspector> inspector;
   telemetry::MetricSender metrics{[this](const world::Logged& line) { log->write(now.wall, line); }};
 };
-
-Loop::Impl::~Impl() {
-  const std::lock_guard lock(mutex);
-  ended = true;
-}
 
 std::expected<void, std::string> Loop::Impl::open() {
   auto sink = LogSink::open(config.log);
@@ -288,68 +274,30 @@ std::int32_t Loop::Impl::run(world::Machine& driven, HostCarrier* host_carrier, 
   return *exit_code;
 }
 
-// Gives how many wait in the inbox.
-std::size_t Loop::Impl::post(world::Event event) {
-  bool wake = false;
-  std::size_t waiting = 0;
-  {
-    const std::lock_guard lock(mutex);
-    if (ended) return 0;
-    inbox.push_back(std::move(event));
-    ++posted;
-    waiting = inbox.size();
-    wake = !std::exchange(turn_posted, true);
-  }
-  if (wake) asio::post(context, [this] { turn(); });
-  return waiting;
-}
-
-void Loop::Impl::when_handled(std::function<void()> then) {
-  const std::lock_guard lock(mutex);
-  if (ended) return;
-  waiters.emplace_back(posted, std::move(then));
-  if (!std::exchange(turn_posted, true)) asio::post(context, [this] { turn(); });
-}
-
-void Loop::Impl::call_waiters() {
-  std::unique_lock lock(mutex);
-  while (!waiters.empty() && waiters.front().first <= posted - inbox.size() - taken.size()) {
-    const auto then = std::move(waiters.front().second);
-    waiters.pop_front();
-    lock.unlock();
-    then();
-    lock.lock();
-  }
-}
-
 // What peers send, on the loop's thread.
 void Loop::Impl::take_in(world::Event event) {
-  if (post(std::move(event)) + taken.size() >= max_waiting_events) intake->shut();
+  if (post(std::move(event)) + queue.size() >= max_waiting_events) intake->shut();
 }
 
 void Loop::Impl::turn() {
   if (exit_code) return;
   if (was_busy)
     for (const world::StreamId stream : machine->urgent_streams()) streams->read_now(stream);
-  {
-    const std::lock_guard lock(mutex);
-    std::ranges::move(inbox, std::back_inserter(taken));
-    inbox.clear();
-    turn_posted = false;
-  }
-  was_busy = taken.size() >= events_of_a_busy_turn;
-  for (std::size_t count = 0; count < events_a_turn && !taken.empty() && !exit_code; ++count) {
-    const auto event = std::move(taken.front());
-    taken.pop_front();
-    tell(event);
-  }
+  queue.take_posted();
+  const bool is_crowded = queue.size() >= events_of_a_busy_turn;
+  const core::Instant began = clock::monotonic_now();
+  if (was_busy || is_crowded)
+    for (std::size_t left = queue.prioritize(machine->urgent_streams()); left != 0 && !exit_code; --left) handle_next();
+  const core::Instant ends = std::max(began, now.instant) + longest_turn;
+  for (std::size_t count = 0; count < events_a_turn && queue.size() != 0 && now.instant < ends && !exit_code; ++count)
+    handle_next();
+  was_busy = is_crowded || queue.size() != 0;
   for (std::size_t round = 0; round < brief_rounds_a_turn && !brief.empty(); ++round) run_brief_work();
   if (exit_code) return;
-  call_waiters();
-  if (taken.size() <= max_waiting_events / 2 && intake->is_shut()) intake->open();
+  if (queue.size() <= max_waiting_events / 2 && intake->is_shut()) intake->open();
   wake_if_due();
   if (exit_code) return;
-  if (!taken.empty()) post_turn();
+  if (queue.size() != 0) queue.request_turn();
   set_timer();
 }
 
@@ -371,9 +319,12 @@ void Loop::Impl::run_brief_work() {
     if (!exit_code) tell(world::Computed{token});
 }
 
-void Loop::Impl::post_turn() {
-  const std::lock_guard lock(mutex);
-  if (!std::exchange(turn_posted, true)) asio::post(context, [this] { turn(); });
+void Loop::Impl::handle_next() {
+  const EventQueue::Item item = queue.pop();
+  if (const auto* const event = std::get_if<world::Event>(&item))
+    tell(*event);
+  else
+    std::get<std::function<void()>>(item)();
 }
 
 // A machine that gathers what comes together wants to be woken as soon as all of that is told: no timer is that soon.
@@ -423,7 +374,7 @@ void Loop::Impl::use(const net::AgentTls& tls) {
 
 void Loop::Impl::set_timer() {
   const auto deadline = machine->deadline();
-  if (deadline <= now.instant || !brief.empty()) return post_turn();  // sockets get theirs before
+  if (deadline <= now.instant || !brief.empty()) return queue.request_turn();  // sockets get theirs before
   // A timer that fires too early is set anew then: cheaper than moving it at every event.
   if (deadline >= timer_at) return;
   timer_at = deadline;
@@ -489,10 +440,7 @@ std::string Loop::Impl::reload() {
 }
 
 void Loop::Impl::begin_end() {
-  {
-    const std::lock_guard lock(mutex);
-    ended = true;
-  }
+  queue.close();
   boost::system::error_code ignored;
   // Whoever asks again while the end takes its time means it: back to what the system does with these.
   signals.remove(SIGINT, ignored);
@@ -522,7 +470,7 @@ std::optional<core::Address> Loop::serf_address() const { return impl_->streams-
 std::vector<core::Address> Loop::http_addresses() const { return impl_->http->addresses(); }
 
 void Loop::post(world::Event event) { impl_->post(std::move(event)); }
-void Loop::when_handled(std::function<void()> then) { impl_->when_handled(std::move(then)); }
+void Loop::when_handled(std::function<void()> then) { impl_->queue.post(std::move(then)); }
 void Loop::log(world::Logged logged) { impl_->log->write(clock::wall_now(), logged); }
 
 void Loop::say(std::string_view line) { impl_->log->say(line); }

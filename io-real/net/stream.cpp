@@ -90,11 +90,11 @@ void Stream::wait_to_read() {
 }
 
 void Stream::read_now() {
-  if (connected_ && !over_ && !closing_) read();
+  if (connected_ && !over_ && !closing_) read(true);
 }
 
-bool Stream::read() {
-  for (int i = 0; i < read_burst && !shop_->intake->is_shut(); ++i) {
+bool Stream::read(bool is_urgent) {
+  for (int i = 0; i < read_burst && (is_urgent || !shop_->intake->is_shut()); ++i) {
     const auto result = read_some(socket_.native_handle(), shop_->buffer.data(), shop_->buffer.size());
     if (result.attempt == Attempt::blocked) break;
     if (result.attempt == Attempt::failed) {

@@ -49,7 +49,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
   void connected(boost::system::error_code error);
   void wait_to_read();
   /// False: there is nothing more to wait for.
-  bool read();
+  bool read(bool is_urgent = false);
   /// False: the stream has ended by it.
   bool take_in(std::string_view bytes);
   bool take_in_tls(std::string_view bytes);

@@ -54,7 +54,8 @@ class Streams {
   void carry_out(const core::world::OpenTlsStream& open);
   void carry_out(core::world::SendStream send);
   void carry_out(const core::world::CloseStream& close);
-  /// Reports what has arrived on this stream, ahead of the sockets that are waiting for their turn.
+  /// Reports what has arrived on this stream, ahead of the sockets that are waiting for their turn, and even if the
+  /// intake is shut.
   void read_now(core::world::StreamId id);
 
   /// Accepts no more, and closes every stream once what was sent on it is out. Reports nothing any more.

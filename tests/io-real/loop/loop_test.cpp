@@ -429,6 +429,50 @@ TEST(Loop, AnUrgentStreamIsReadBeforeACrowdThatSentEarlier) {
   EXPECT_LT(received - peers, peers * 2 / 3);
 }
 
+TEST(Loop, AnUrgentStreamOvertakesAFullQueueAndKeepsItsOwnOrder) {
+  constexpr std::size_t crowd = 20 * io_real::loop::max_waiting_events;
+  auto config = quiet();
+  config.rpc = loopback;
+  const auto loop = open(std::move(config));
+  bool has_opened = false;
+  std::size_t handled = 0;
+  std::string received;
+  Toy toy([&](core::Now, const world::Event& event, world::Effects& effects) {
+    if (!std::exchange(has_opened, true)) {
+      effects.push_back(world::OpenStream{{2}, *loop->rpc_address()});
+      effects.push_back(world::SendStream{{2}, "0"});
+    }
+    if (core::base::holds_alternative<world::Computed>(event)) ++handled;
+    const auto* bytes = core::base::get_if<world::StreamReceived>(&event);
+    if (bytes == nullptr) return;
+    if (toy.urgent.empty())
+      for (std::size_t i = 0; i < crowd; ++i) loop->post(world::Computed{{i}});
+    toy.urgent = {bytes->stream};
+    received += bytes->bytes;
+    if (received.size() == 4) return effects.push_back(world::Exited{0, ""});
+    effects.push_back(world::SendStream{{2}, std::to_string(received.size())});
+  });
+  EXPECT_EQ(loop->run(toy, nullptr, nullptr), 0);
+  EXPECT_EQ(received, "0123");
+  EXPECT_LT(handled, crowd / 2);
+}
+
+TEST(Loop, AMachineThatIsDueIsWokenBetweenSlowEvents) {
+  constexpr std::size_t crowd = 100;
+  const auto loop = open(quiet());
+  std::size_t handled = 0;
+  Toy toy([&](core::Now now, const world::Event& event, world::Effects& effects) {
+    if (core::base::holds_alternative<world::Woken>(event) && handled != 0) effects.push_back(world::Exited{0, ""});
+    if (!core::base::holds_alternative<world::Computed>(event)) return;
+    ++handled;
+    toy.wake_at = now.instant;
+    std::this_thread::sleep_for(std::chrono::milliseconds{10});
+  });
+  for (std::size_t i = 0; i < crowd; ++i) loop->post(world::Computed{{i}});
+  EXPECT_EQ(loop->run(toy, nullptr, nullptr), 0);
+  EXPECT_LT(handled, 10);
+}
+
 TEST(Loop, EventsOfOneSourceKeepTheirOrder) {
   const auto loop = open(quiet());
   constexpr std::uint64_t each = 5000;
