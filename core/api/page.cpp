@@ -15,6 +15,9 @@ namespace {
 
 constexpr std::uint64_t offered_row_steps = 8;
 constexpr base::Cost kept_row_cost{40, 192};
+// The length of a list is estimated from its first rows.
+constexpr std::size_t sampled_rows = 256;
+constexpr std::size_t max_reserved_bytes = std::size_t{32} << 20U;
 
 // Orders keys as the state does: "prod" comes before "prod-eu", although "prod-eu.id" sorts before "prod.id".
 int compare_keys(const Page::Key& a, const Page::Key& b) {
@@ -30,7 +33,9 @@ JsonList::JsonList(const Call& call) : budget_(&call.budget), writer_(call.query
 bool JsonList::add(describe::JsonView row) {
   const std::size_t before = writer_.size();
   writer_.add_item(row);
-  ++rows_;
+  if (++rows_ == sampled_rows && expected_rows_ > sampled_rows)
+    writer_.reserve(std::min<std::uint64_t>(
+        {writer_.size() / sampled_rows * expected_rows_ * 11 / 10, max_reserved_bytes, budget_->limit().bytes / 2}));
   return spend_on_text(*budget_, writer_.size() - before);
 }
 
@@ -234,7 +239,9 @@ void Page::write(const Entry& entry) {
 
 Answer Page::answer(const Call& call) {
   std::ranges::sort(kept_, [this](const Entry& a, const Entry& b) { return sorts_before(a, b); });
-  for (std::size_t at = std::min<std::uint64_t>(offset_, kept_.size()); at < kept_.size(); ++at) {
+  const std::size_t first = std::min<std::uint64_t>(offset_, kept_.size());
+  list_.expect(kept_.size() - first);
+  for (std::size_t at = first; at < kept_.size(); ++at) {
     if (is_complete_ || (failed_ && comes_before(failed_->place, kept_[at].place))) break;
     write(kept_[at]);
   }

@@ -38,6 +38,8 @@ class JsonList {
   explicit JsonList(const Call& call);
   /// Appends a row. Returns false if the request's budget is exhausted.
   bool add(describe::JsonView row);
+  /// Announces about so many rows in all, so that a long text need not be copied as it grows.
+  void expect(std::size_t rows) { expected_rows_ = rows; }
   std::size_t size() const { return rows_; }
   Answer answer();
 
@@ -45,6 +47,7 @@ class JsonList {
   base::Budget* budget_;
   describe::JsonWriter writer_;
   std::size_t rows_ = 0;
+  std::size_t expected_rows_ = 0;
 };
 
 class Page {
@@ -75,6 +78,11 @@ class Page {
   /// namespace and the ID in the page token.
   std::string first_id() const;
   std::string first_key(char separator = '.') const;
+
+  /// Announces that at most so many rows will be offered. This only saves time.
+  void expect(std::size_t rows) {
+    if (!filter_ && per_page_ == 0) list_.expect(rows);
+  }
 
   /// Offers a row; rows must arrive in key order. Rows that the caller may not see are dropped, regardless of the
   /// route's own checks. The shapes, and any row without an `owner`, must stay valid until answer(). Returns false once

@@ -24,6 +24,8 @@ class JsonWriter {
 
   /// Returns the number of bytes written so far.
   std::size_t size() const { return text_.size() + used_; }
+  /// Makes room for a text of this total size.
+  void reserve(std::size_t bytes) { text_.reserve(bytes); }
   std::string finish();
 
  private:

@@ -44,6 +44,7 @@ Outcome list_jobs(Call& call, std::optional<std::string_view> pool) {
     const describe::JsonShape* filtered = &shown;
     const std::string from = of_all ? page->first_key() : state::job_key(namespace_, page->first_id());
     const auto scan = [&](const auto& offer) { state.scan_jobs(namespace_, call.query.get("prefix"), offer, from); };
+    page->expect(state.job_count());
     read_ahead<model::Job>(scan, [&](const model::Job& job, state::Ref<model::Job> owner) {
       if (pool && model::pool_named(job.node_pool) != *pool) return spend_on_row(call.budget);
       // Repeated filters can reveal a field one character at a time, so a caller without read-job may filter only on
