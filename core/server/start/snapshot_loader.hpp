@@ -17,7 +17,8 @@ namespace core::server {
 
 class SnapshotLoader {
  public:
-  static constexpr std::size_t default_segment_bytes = 32 << 10;
+  /// Of compressed records. Similar jobs shrink a hundredfold, and all segments under way are held decoded.
+  static constexpr std::size_t default_segment_bytes = 4 << 10;
 
   explicit SnapshotLoader(raft::SnapshotRef snapshot, std::size_t segment_bytes = default_segment_bytes);
 

@@ -20,6 +20,7 @@ constexpr const char* identity_file = "node-id";
 constexpr const char* log_marker = "has-log";
 constexpr std::uint64_t segment_bytes = 16 << 20;
 constexpr std::uint64_t dev_segment_bytes = 256 << 10;
+constexpr std::uint64_t small_snapshot_bytes = 64 << 10;
 
 // The disk of a dev agent is in memory, where reserved space is not free.
 std::uint64_t log_segment_bytes(const Config& config) {
@@ -236,7 +237,7 @@ void Startup::load_snapshot(Turn& turn) {
   found_.loaded = std::make_shared<Snapshotting::Loaded>(
       Snapshotting::Loaded{Snapshotting::store_in(snapshot_directory(config_), config_.snapshot_chunk_bytes)});
   const auto& found = found_.loaded->found = found_.loaded->store.recover(std::exchange(found_.snapshots, {}));
-  if (!found || !found->snapshot || found->snapshot->bytes() < 2 * SnapshotLoader::default_segment_bytes ||
+  if (!found || !found->snapshot || found->snapshot->bytes() < small_snapshot_bytes ||
       level_of(*found->snapshot).level > known_level(config_.level))
     return finish(turn);
   go_on_loading(turn, std::make_shared<SnapshotLoader>(found->snapshot), turn.now.instant);
