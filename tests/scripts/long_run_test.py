@@ -52,6 +52,12 @@ class LongRunTest(checkout.TestCase):
         self.assertIn("coverage", calls)
         self.assertNotIn("lint", calls)
 
+    def test_a_clone_has_the_committed_results(self) -> None:
+        self.calls("lint", "coverage", code=0)
+        self.commit()
+        self.run_here("git", "clone", "--quiet", ".", "build/clone", code=0)
+        self.assertNotIn("dirty", self.run_here("build/clone/scripts/long-run", "--status", "lint", "coverage", code=0))
+
     def test_results_for_other_sources_count_only_on_request(self) -> None:
         everything = self.calls(code=0)
         self.write(".ci/last-full/lint", "moved by a part")
