@@ -164,7 +164,7 @@ def print_briefly(lines: Iterable[str], tests: set[str]) -> None:
 
 def run_ctest(build: pathlib.Path, report_name: str, arguments: list[str]) -> tuple[int, list[Result]]:
     """Runs ctest, and returns its exit code and results."""
-    report = build / "Testing" / report_name
+    report = build / "Testing" / f"{os.getpid()}-{report_name}"  # other tests may be running in the same build
     report.unlink(missing_ok=True)
     tests = {test["name"] for test in list_tests(build)}
     # Files that tests leave in testing::TempDir() must not conflict with another run or user.
@@ -175,7 +175,11 @@ def run_ctest(build: pathlib.Path, report_name: str, arguments: list[str]) -> tu
         with subprocess.Popen(command, env=os.environ | {"TEST_TMPDIR": folder + "/"}, text=True, errors="replace",
                               stdout=None if VERBOSE & {*arguments} else subprocess.PIPE) as ctest:
             print_briefly(ctest.stdout or [], tests)
-    return ctest.returncode, [result_of(case) for case in ElementTree.parse(report).iter("testcase")] if report.exists() else []
+    if not report.exists():
+        return ctest.returncode, []
+    results = [result_of(case) for case in ElementTree.parse(report).iter("testcase")]
+    report.replace(report.with_name(report_name))
+    return ctest.returncode, results
 
 
 def skips_of(result: Result) -> list[Skip]:
