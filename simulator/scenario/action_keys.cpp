@@ -61,7 +61,8 @@ void describe(Keys<Crash>& keys) {
 }
 void describe(Keys<PowerLoss>& keys) {
   keys.named("the \"power_loss\" action")
-      .key("power_loss", &PowerLoss::who, "cuts the power to these machines; unsynced writes and all tasks are lost")
+      .key("power_loss", &PowerLoss::who,
+           "cuts the power to these machines; all tasks end, and unsynced writes may be lost")
       .required();
 }
 void describe(Keys<Start>& keys) {
@@ -121,8 +122,7 @@ void describe(Keys<Clone>& keys) {
 }
 void describe(Keys<Replace>& keys) {
   keys.named("the \"replace\" action")
-      .key("replace", &Replace::who,
-           "removes these machines permanently and adds the same number of spare servers to the cluster")
+      .key("replace", &Replace::who, "replaces these servers permanently, while spares remain")
       .required();
 }
 void describe(Keys<Pause>& keys) {
@@ -251,7 +251,7 @@ void describe(Keys<DiskTorn>& keys) {
 }
 void describe(Keys<SyncError>& keys) {
   keys.named("the \"sync_error\" action")
-      .key("sync_error", &SyncError::who, "makes every sync and write fail on these machines")
+      .key("sync_error", &SyncError::who, "makes every file sync fail on these machines")
       .required();
 }
 void describe(Keys<ReadError>& keys) {
@@ -277,7 +277,7 @@ void describe(Keys<Intrude>& keys) {
   keys.named("the \"intrude\" action")
       .key("intrude", &Intrude::who,
            "sends jobs and Raft messages to these servers without TLS or with an unauthorized certificate; all must be "
-           "rejected, so the cluster's config needs \"tls\"")
+           "rejected, so the cluster needs \"tls\"")
       .required();
 }
 

@@ -111,7 +111,7 @@ void describe(Keys<TaskPlan>& keys) {
       .key("runs", &TaskPlan::runs, "how long the task runs before it exits (default: until it is stopped)")
       .key("exit_code", &TaskPlan::exit_code, "the task's exit code")
       .key("exits", &TaskPlan::exits, "exit codes of successive runs, for a crash loop; the last code repeats")
-      .key("fails", &TaskPlan::fails, "fraction of runs that exit with code 1 instead")
+      .key("fails", &TaskPlan::fails, "fraction of exits that have code 1 instead")
       .key("fetches_in", &TaskPlan::fetches_in, "extra time to download each artifact")
       .key("fails_to_fetch", &TaskPlan::fails_to_fetch, "fraction of artifact downloads that fail")
       .key("writes_in", &TaskPlan::writes_in, "extra time to write each template")
@@ -129,7 +129,7 @@ void describe(Keys<TaskPlan>& keys) {
            "fraction of runs in which the task's service checks start to fail")
       .key("unhealthy_after", &TaskPlan::unhealthy_after, "time from the task's start until its checks fail")
       .key("memory_mb", &TaskPlan::memory_mb, optional_amount_shape,
-           "memory use in MB; a task over its limit is OOM-killed after \"runs\" or immediately, except with raw_exec")
+           "memory use in MB; an isolated task over its limit is OOM-killed after \"runs\" or immediately")
       .key("cpu_percent", &TaskPlan::cpu_percent, "CPU use as a percentage of one core")
       .key("prints", &TaskPlan::prints, "a line that the task logs when it starts")
       .key("prints_every", &TaskPlan::prints_every, "interval at which the task repeats the \"prints\" line")

@@ -45,7 +45,7 @@ void describe(Keys<NodeGroup>& keys) {
       .key("class", &NodeGroup::node_class, "node_class of these clients")
       .key("pool", &NodeGroup::pool, "node_pool of these clients")
       .key("meta", &NodeGroup::meta, "client.meta of these clients")
-      .key("machine", &NodeGroup::machine, "overrides the cluster's machine")
+      .key("machine", &NodeGroup::machine, "replaces the cluster's machine")
       .key("config", &NodeGroup::config, "agent settings that override the cluster's config")
       .place(&NodeGroup::place)
       .check(check_group);
@@ -54,7 +54,7 @@ void describe(Keys<NodeGroup>& keys) {
 void describe(Keys<NodeOverride>& keys) {
   keys.named("the node")
       .key("config", &NodeOverride::config, "agent settings that override the group's config")
-      .key("machine", &NodeOverride::machine, "overrides the group's machine")
+      .key("machine", &NodeOverride::machine, "replaces the group's machine")
       .key("drift", &NodeOverride::drift, "exact drift rate of the node's clocks")
       .key("offset", &NodeOverride::offset, "exact offset of the node's wall clock")
       .key("slow_by", &NodeOverride::slow_by, "delay added to every operation on the node")
@@ -226,7 +226,7 @@ void describe(Keys<Nemesis>& keys) {
       .key("budget", &Nemesis::budget, "maximum number of faults")
       .key("at_once", &Nemesis::at_once, "maximum number of concurrent faults")
       .key("keep_quorum", &Nemesis::keep_quorum,
-           "skips a fault that would leave fewer than a quorum of servers running")
+           "skips a fault that stops servers if the quorum can spare none (default: true)")
       .key("from", &Nemesis::from, "when the nemesis starts")
       .key("to", &Nemesis::to, "when the nemesis stops")
       .key("chance", &Nemesis::chance, "probability that a run includes this nemesis")
@@ -265,10 +265,8 @@ void describe(Keys<ApiPlan>& keys) {
 void describe(Keys<WorkloadPlan>& keys) {
   keys.named("the workload")
       .key("jobs", &WorkloadPlan::jobs, "number of jobs to generate, named gen-1 and so on")
-      .key("steps", &WorkloadPlan::steps,
-           "maximum number of generated steps before `until`; with 0, nothing is generated and only the scenario's own "
-           "jobs are checked")
-      .key("pause", &WorkloadPlan::pause, "the time between two steps")
+      .key("steps", &WorkloadPlan::steps, "maximum number of generated steps before `until`")
+      .key("pause", &WorkloadPlan::pause, "usual time between steps")
       .key("from", &WorkloadPlan::from, "when the first step is taken")
       .key("rest", &WorkloadPlan::rest, "minimum time to keep checking the job rules after `until`")
       .key("within", &WorkloadPlan::within,
@@ -276,7 +274,7 @@ void describe(Keys<WorkloadPlan>& keys) {
       .key("types", &WorkloadPlan::types,
            "job types to generate: service, batch, system, sysbatch, periodic or parameterized (default: all)")
       .key("drivers", &WorkloadPlan::drivers,
-           "task drivers to use: raw_exec, exec, docker or podman (default: raw_exec)")
+           "task drivers to use: raw_exec, exec, docker, podman or external ones (default: raw_exec)")
       .key("without", &WorkloadPlan::without, "kinds of steps to exclude, such as drain or power_loss")
       .key("with", &WorkloadPlan::with,
            "optional features to generate: corrections, templates, csi, sticky_volumes, regions, health, "
@@ -319,7 +317,7 @@ void describe(Keys<AtTheEnd>& keys) {
 }
 void describe(Keys<Always>& keys) {
   keys.named("the \"always\" expectation")
-      .key("always", &Always::condition, "a condition that must hold after each change that a leader applies")
+      .key("always", &Always::condition, "a condition that must hold whenever it is known")
       .required()
       .key("from", &Always::from, "when checking starts")
       .key("to", &Always::to, "when checking stops");
@@ -413,13 +411,12 @@ void describe(Keys<Scenario>& keys) {
       .key("nemeses", &Scenario::nemeses, "randomly injected faults")
       .key("registers", &Scenario::registers, "clients whose writes and reads must be linearizable (LIN)")
       .key("api", &Scenario::api, "generated API users, whose responses must match a reference model")
-      .key("workload", &Scenario::workload,
-           "generated jobs and operator actions; also checks that all jobs behave as the manual describes")
+      .key("workload", &Scenario::workload, "generated jobs and operator actions")
       .key("uptime", &Scenario::uptime,
            "users who write, run jobs and download files, and expect that to work in time while one machine is broken")
       .key("swarm", &Scenario::swarm, "settings that vary with the seed")
       .key("until", &Scenario::until, "when all faults end")
-      .key("settle", &Scenario::settle, "time allowed for the cluster to recover after `until`")
+      .key("settle", &Scenario::settle, "time for recovery after `until` and a workload's `rest`")
       .key("liveness", &Scenario::liveness,
            "heals only a randomly chosen part of the cluster at the end; the other faults are permanent")
       .key("converges", &Scenario::converges,

@@ -140,8 +140,8 @@ void describe(Keys<PluginFault>& keys) {
            "crash, hang, no_start, slow_start, forget, refuse, flood or lie; one is drawn from a list (default: all)")
       .key("plugin", &PluginFault::plugin, "the name of a driver, or a vendor of devices (default: one is drawn)")
       .key("during", &PluginFault::during,
-           "a call such as StartTask or Reserve; the fault begins between its effect and its response, and refuse and "
-           "lie affect only this call; one is drawn from a list")
+           "a call such as StartTask; the fault begins between its effect and its response, but refuse and lie begin "
+           "at once, for this call only; one is drawn from a list")
       .place(&PluginFault::place)
       .check(check_plugin_fault);
 }

@@ -61,7 +61,7 @@ void declare(Options& options, BenchSettings& settings) {
   options.duration("--shrink-time", settings.shrink_time, "T",
                    "time limit for minimising each mutant's first failure; 0 disables it");
   options.number("--lost-allowed", settings.lost_allowed, "N",
-                 "exit with 0 even if up to N mutants are not found (default: 0)");
+                 "allow N mutants that some base seed does not find (default: 0)");
   options.flag("--no-control", settings.no_control, "skip the control search, which runs without a mutant");
   options.flag("--list", settings.list, "list the mutants and exit");
 }

@@ -172,7 +172,7 @@ int run(const Invocation& invocation) {
   RunSettings settings{.program = invocation.program};
   Options options("[run] SCENARIO|FOLDER... [options]",
                   "Run a scenario from a seed and print what happened, or run a campaign of many seeds and "
-                  "scenarios\nand report the failures. Each failure is minimised and saved as a replay file.\nWith "
+                  "scenarios\nand report the failures. Up to five are minimised and saved as replay files.\nWith "
                   "--on, the campaign runs as batch jobs on a Nomad cluster. NOMAD_TOKEN, NOMAD_REGION, "
                   "NOMAD_NAMESPACE and\nthe TLS variables apply as they do to `nomad`.");
   core::Duration branch_at{};

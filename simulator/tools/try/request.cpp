@@ -182,7 +182,7 @@ void TryFlags::add_own(agent::config::Flags& flags) {
            "attributes such as ,memory=16GiB. May be repeated.",
            "devices")
       .add("json", json, "Print the result as JSON. The format of the job file is detected.")
-      .add("scenario", scenario_file, "Write the scenario to this file. With -, print it instead of the result.",
+      .add("scenario", scenario_file, "Write the scenario to this file. - prints it, with the result on stderr.",
            "file")
       .add("seed", seed, "The seed of the run. Default 1.")
       .add("start-time", start_time, "Time from a task's start until it answers requests and checks. Default 3s.")
