@@ -117,7 +117,7 @@ constexpr DriverWords task_words[] = {
     {"docker", "auth.password", "Registry password."},
     {"docker", "auth.email", "Email address of the registry account."},
     {"docker", "auth.server_address", "Address of the registry."},
-    {"docker", "auth_soft_fail", "Pulls anonymously if no credentials are found."},
+    {"docker", "auth_soft_fail", "Pulls without a login if the plugin's `auth` fails."},
     {"docker", "command", "Overrides the image's command."},
     {"docker", "container_exists_attempts", "Overrides the plugin's `container_exists_attempts`, unless 0."},
     {"docker", "dns_search_domains", "DNS search domains."},
