@@ -121,7 +121,7 @@ const std::vector<FlagKey>& flag_keys() {
       {"network-interface", path_of(&ClientConfig::network_interface), Form::text, "name",
        "Network interface for task ports."},
       {"network-speed", path_of(&ClientConfig::network_speed), Form::integer, "mbits",
-       "Network speed in Mbit/s, used if it cannot be detected."},
+       "Network speed in Mbit/s, instead of the detected one."},
       {"acl-enabled", path_of(&AclConfig::enabled), Form::boolean, "", "Enable ACLs."},
       {"acl-replication-token", path_of(&AclConfig::replication_token), Form::text, "token",
        "Management token for replicating ACLs from the authoritative region."},

@@ -88,7 +88,7 @@ int binding_rule_update(Call& call) {
   bool no_merge = false;
   flags.add_to(call);
   call.flags.add("no-merge", no_merge,
-                 "Replace the binding rule instead of merging the flags into it. The auth method is kept.");
+                 "Clear the description and selector unless they are given. Requires -bind-type.");
   if (!call.parse_one(rule_argument)) return call.exit();
   const auto rule = call.api().get(binding_rule_path(call.args[0]));
   if (!rule) return call.fail("Error when retrieving ACL binding rule: " + rule.error().text);

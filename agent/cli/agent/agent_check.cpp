@@ -36,7 +36,7 @@ int check_client(Call& call, const Json& client, std::int64_t min_servers) {
 
 int agent_check(Call& call) {
   std::int64_t min_peers = 0, min_servers = 1;
-  call.flags.add("min-peers", min_peers, "Minimum number of Raft peers for a server to be healthy.")
+  call.flags.add("min-peers", min_peers, "Minimum number of other Raft peers for a server to be healthy.")
       .add("min-servers", min_servers, "Minimum number of known servers for a client to be healthy. Default 1.");
   if (!call.parse_flags_only()) return call.exit();
   const auto self = call.api().get("/v1/agent/self");

@@ -48,7 +48,7 @@ std::map<std::string, std::string> leaders(Call& call, const Json& members, std:
 int server_members(Call& call) {
   bool detailed = false, verbose = false;
   call.flags.add("detailed", detailed, "Show all server tags.");
-  call.flags.add("verbose", verbose, "Show full IDs and more detail.");
+  call.flags.add("verbose", verbose, "Also show the protocol version and tags.");
   call.formats();
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
@@ -180,7 +180,7 @@ int monitor_logs(Call& call) {
   call.flags.add("node-id", node, "Show the log of this client.");
   call.flags.add("server-id", server, "Show the log of this server. Use \"leader\" for the current leader.");
   call.flags.add("json", json, "Print log lines as JSON.");
-  call.flags.add("log-include-location", location, "Include the source location in each log line.");
+  call.flags.add("log-include-location", location, "Has no effect.");
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   Query query{{"log_json", json ? "true" : "false"}, {"plain", "true"}};

@@ -67,7 +67,7 @@ std::string format_service_checks(const Json& checks, const Style& style) {
 
 int alloc_checks(Call& call) {
   bool verbose = false;
-  call.flags.add("verbose", verbose, "Show full IDs.");
+  call.flags.add("verbose", verbose, "Has no effect.");
   call.formats();
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <allocation>");

@@ -165,7 +165,7 @@ int alloc_stop(Call& call) {
   bool detach = false, no_shutdown_delay = false, verbose = false;
   call.flags.add("detach", detach, "Return immediately instead of monitoring the evaluation.");
   call.flags.add("no-shutdown-delay", no_shutdown_delay, "Do not wait for the shutdown delay of groups and tasks.");
-  call.flags.add("verbose", verbose, "Show full IDs and more detail.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <allocation>");
   const auto id = find_alloc(call, call.args[0]);
@@ -193,7 +193,7 @@ int alloc_logs(Call& call) {
   call.flags.add("tail", flags.tail, "Show the end of the log only.");
   call.flags.add("stderr", flags.err, "Show the task's stderr log.");
   call.flags.add("stdout", flags.out, "Show the task's stdout log. This is the default.");
-  call.flags.add("verbose", flags.verbose, "Show full IDs and more detail.");
+  call.flags.add("verbose", flags.verbose, "Has no effect.");
   call.flags.add("n", flags.lines, "Number of lines to show from the end. Default 10.");
   call.flags.add("c", flags.bytes, "Number of bytes to show from the end.");
   call.flags.add("task", flags.task, "Task to show logs for.");

@@ -93,7 +93,7 @@ int alloc_fs(Call& call) {
   call.flags.add("stat", flags.stat, "Show file information instead of the contents.");
   call.flags.add("f", flags.follow, "Follow the file as it grows.");
   call.flags.add("tail", flags.tail, "Show the end of the file only.");
-  call.flags.add("verbose", flags.verbose, "Show full IDs and more detail.");
+  call.flags.add("verbose", flags.verbose, "Has no effect.");
   call.flags.add("n", flags.lines, "Number of lines to show from the end. Default 10.");
   call.flags.add("c", flags.bytes, "Number of bytes to show from the end.");
   if (!call.parse()) return call.exit();

@@ -28,7 +28,7 @@ int alloc_pause(Call& call) {
   call.flags.add("state", state, "State to set: pause, run or scheduled. Default pause.");
   call.flags.add("status", status, "Show the state instead of changing it.");
   call.flags.add("task", task, "Task to pause or resume.");
-  call.flags.add("verbose", verbose, "Show full IDs.");
+  call.flags.add("verbose", verbose, "Has no effect.");
   if (!call.parse()) return call.exit();
   if (call.args.empty() || call.args.size() > 2)
     return call.usage("This command takes up to two arguments: <allocation> [<task>]");
@@ -54,7 +54,7 @@ int alloc_restart(Call& call) {
   std::string task;
   call.flags.add("all-tasks", all, "Restart all tasks, including finished ones.");
   call.flags.add("task", task, "Task to restart.");
-  call.flags.add("verbose", verbose, "Show full IDs.");
+  call.flags.add("verbose", verbose, "Has no effect.");
   if (!call.parse()) return call.exit();
   if (call.args.empty() || call.args.size() > 2)
     return call.usage("This command takes one or two arguments: <allocation> [<task>]");
@@ -74,7 +74,7 @@ int alloc_signal(Call& call) {
   std::string task, signal = "SIGKILL";
   call.flags.add("s", signal, "Signal to send, such as SIGHUP. Default SIGKILL.");
   call.flags.add("task", task, "Task to signal.");
-  call.flags.add("verbose", verbose, "Show full IDs.");
+  call.flags.add("verbose", verbose, "Has no effect.");
   if (!call.parse()) return call.exit();
   if (call.args.empty() || call.args.size() > 2)
     return call.usage("This command takes up to two arguments: <allocation> [<task>]");

@@ -115,8 +115,8 @@ void TaskSessionFlags::add_to(Call& call) {
   call.flags.add("i", input, "Pass standard input to the command. Default true.");
   call.flags.add("t", tty, "Allocate a pseudo-terminal. Default true if standard input and output are terminals.");
   call.flags.add("e", escape,
-                 "Escape character. Type it at the start of a line, followed by a dot, to close the session. Default "
-                 "\"~\"; \"none\" disables it.");
+                 "Escape character for -t. Type it at the start of a line, followed by a dot, to close the session. "
+                 "Default \"~\"; \"none\" disables it.");
   call.flags.add("task", task, "The task to run the command in.");
   call.flags.add("group", group, "When a job is given, use an allocation of this group.");
 }

@@ -38,7 +38,7 @@ constexpr Command acl_commands[] = {
     {.name = "acl bootstrap",
      .arguments = "[options] [<path>]",
      .synopsis = "Create the initial management token",
-     .help = "Bootstraps the ACL system by creating the initial management token. This works only once. The\n"
+     .help = "Creates the initial management token. This works only once, unless the bootstrap is reset. The\n"
              "secret ID is generated, or read from a file (\"-\" for standard input).",
      .run = acl_bootstrap},
     family("acl auth-method", "Manage ACL auth methods"),
@@ -51,7 +51,7 @@ constexpr Command acl_commands[] = {
     {.name = "acl auth-method delete",
      .arguments = "[options] <acl_auth_method_name>",
      .synopsis = "Delete an auth method",
-     .help = "Deletes an auth method, its binding rules and the tokens that it created.",
+     .help = "Deletes an auth method. Its binding rules stay, and its tokens remain valid.",
      .run = auth_method_delete},
     {.name = "acl auth-method info",
      .arguments = "[options] <acl_auth_method_name>",

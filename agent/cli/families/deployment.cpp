@@ -29,7 +29,7 @@ constexpr Command deployment_commands[] = {
     {.name = "deployment pause",
      .arguments = "[options] <deployment id>",
      .synopsis = "Pause a deployment",
-     .help = "Pauses a deployment. No more allocations of the new version are placed until it is resumed.",
+     .help = "Pauses a deployment. No more allocations are updated until it is resumed.",
      .run = deployment_pause},
     {.name = "deployment promote",
      .arguments = "[options] <deployment id>",
@@ -49,9 +49,8 @@ constexpr Command deployment_commands[] = {
      .run = deployment_status},
     {.name = "deployment unblock",
      .arguments = "[options] <deployment id>",
-     .synopsis = "Unblock a multi-region deployment",
-     .help = "Provided for compatibility. Deployments never wait for another region, so there is nothing to\n"
-             "unblock.",
+     .synopsis = "Always fails; kept for compatibility",
+     .help = "Always fails, because deployments never wait for another region.",
      .run = deployment_unblock},
 };
 

@@ -71,9 +71,9 @@ constexpr Command job_commands[] = {
     {.name = "job hold",
      .arguments = "[options] <job>",
      .synopsis = "Prevent a job from starting",
-     .help =
-         "Puts a job on hold. The job is not placed or launched until you run `job release`, even if it is\nregistered "
-         "again. The job must have no running allocations. Child jobs that were already launched\nkeep running.",
+     .help = "Puts a job on hold. The job is not placed or launched until you run `job release`, even if it is\n"
+             "registered again. The job must not be dead or parameterized, or have running allocations. Child jobs\n"
+             "that were already launched keep running.",
      .run = job_hold},
     {.name = "job init",
      .arguments = "[options] [<filename>]",
@@ -103,8 +103,8 @@ constexpr Command job_commands[] = {
     {.name = "job plan",
      .arguments = "[options] <path>",
      .synopsis = "Preview the effects of a job update",
-     .help = "Shows a diff against the registered job and a scheduler dry run. Changes nothing. Exits with 0 if\n"
-             "no allocations would be created or stopped, 1 if some would, and 255 on error.",
+     .help = "Shows a diff against the registered job and a scheduler dry run. Changes nothing. Exits with 1 if a\n"
+             "new or changed job would create or stop allocations, 0 if not, and 255 on error.",
      .run = job_plan,
      .aliases = "plan"},
     {.name = "job promote",
@@ -143,7 +143,7 @@ constexpr Command job_commands[] = {
      .arguments = "[options] <path>",
      .synopsis = "Register or update a job",
      .help = "Registers a job from a file, an HTTP or HTTPS URL, or \"-\" for standard input, and monitors its\n"
-             "evaluation. Exits with 1 on error, and with 2 if some allocations could not be placed.",
+             "evaluation. Exits with 1 on error or a failed deployment, and 2 if an allocation cannot be placed.",
      .run = job_run,
      .aliases = "run"},
     {.name = "job scale",
@@ -155,7 +155,7 @@ constexpr Command job_commands[] = {
     {.name = "job scaling-events",
      .arguments = "[options] <job>",
      .synopsis = "List the scaling events of a job",
-     .help = "Lists recent scaling events of a job's groups, including messages from an autoscaler.",
+     .help = "Lists recent scaling events of a job's groups.",
      .run = job_scaling_events},
     {.name = "job start",
      .arguments = "[options] <job>",

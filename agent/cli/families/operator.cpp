@@ -203,9 +203,8 @@ constexpr Command operator_commands[] = {
     {.name = "operator raft info",
      .arguments = "[options] <path>",
      .synopsis = "Summarize the Raft data in a data directory",
-     .help = "Shows the first and last index of a server's Raft log. With -verbose, also shows the term,\n"
-             "snapshot and peers. The agent must be stopped. Reads this program's write-ahead log and snapshots,\n"
-             "not the BoltDB file of HashiCorp's Nomad.",
+     .help = "Shows the first and last index of a server's Raft log. The agent must be stopped. Reads this\n"
+             "program's write-ahead log and snapshots, not the BoltDB file of HashiCorp's Nomad.",
      .run = raft_info,
      .asks = false},
     {.name = "operator raft list-peers",
@@ -282,12 +281,12 @@ constexpr Command operator_commands[] = {
     {.name = "operator root keyring remove",
      .arguments = "[options] <key ID>",
      .synopsis = "Remove a root key",
-     .help = "Removes a root key other than the active key. Accepts a key ID or a unique prefix.",
+     .help = "Removes a root key that is neither active nor in use. Accepts a key ID or a unique prefix.",
      .run = operator_root_keyring_remove},
     {.name = "operator root keyring rotate",
      .arguments = options,
      .synopsis = "Rotate the root key",
-     .help = "Generates a new root key. Variables encrypted with older keys remain readable.",
+     .help = "Generates a new root key. Requires -now or -prepublish. Existing variables remain readable.",
      .run = operator_root_keyring_rotate},
     family("operator scheduler", "Manage the scheduler configuration"),
     {.name = "operator scheduler get-config",

@@ -13,9 +13,8 @@ constexpr Command service_commands[] = {
     family("service", "Manage service registrations"),
     {.name = "service delete",
      .arguments = "[options] <service> <id>",
-     .synopsis = "Delete a service registration",
-     .help = "Provided for compatibility. Service registrations are removed automatically when their allocation\n"
-             "stops, so there is nothing to delete.",
+     .synopsis = "Always fails; kept for compatibility",
+     .help = "Always fails. To remove a service registration, stop its allocation.",
      .run = service_delete},
     {.name = "service info",
      .arguments = "[options] <service>",

@@ -13,14 +13,14 @@ constexpr Command system_commands[] = {
     {.name = "system gc",
      .arguments = options,
      .synopsis = "Run garbage collection",
-     .help = "Removes terminal jobs, evaluations, allocations, deployments and nodes, regardless of their age.",
+     .help = "Removes terminal jobs, evaluations, allocations, deployments and nodes of any age, unless they are\n"
+             "still needed.",
      .run = system_gc},
     family("system reconcile", "Reconcile job summaries"),
     {.name = "system reconcile summaries",
      .arguments = options,
-     .synopsis = "Reconcile the summaries of all jobs",
-     .help = "Provided for compatibility with scripts for HashiCorp's Nomad. Job summaries are always up to\n"
-             "date, so this command has no effect.",
+     .synopsis = "Does nothing; kept for compatibility",
+     .help = "Job summaries are always up to date, so this command has no effect.",
      .run = system_reconcile},
 };
 

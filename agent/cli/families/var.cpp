@@ -42,7 +42,7 @@ constexpr Command var_commands[] = {
      .help = "Permanently deletes a variable.",
      .run = var_purge},
     {.name = "var put",
-     .arguments = "[options] <path> [<file>] [<key>=<value>]...",
+     .arguments = "[options] <path> [@<file>] [<key>=<value>]...",
      .synopsis = "Create or update a variable",
      .help = "Creates or replaces a variable. Items come from a file (@FILE, or \"-\" for standard input) and\nfrom "
              "KEY=VALUE arguments, which override the file. A value can also be @FILE or \"-\". An empty\nvalue "

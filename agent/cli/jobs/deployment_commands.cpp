@@ -101,7 +101,7 @@ int deployment_status(Call& call) {
   core::Duration pause = std::chrono::seconds(2);
   call.flags.add("monitor", monitor, "Monitor the deployment until it finishes.");
   call.flags.add("wait", pause, "Polling interval for -monitor. Default 2s.");
-  call.flags.add("verbose", verbose, "Show full IDs and more detail.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   call.formats();
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();

@@ -61,7 +61,7 @@ int eval_list(Call& call) {
   bool verbose = false;
   std::string job, state;
   ListFlags flags;
-  call.flags.add("verbose", verbose, "Show full IDs and more detail.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
   call.flags.add("job", job, "List only evaluations of this job.");
   call.flags.add("status", state, "List only evaluations with this status.");
   flags.add_to(call);

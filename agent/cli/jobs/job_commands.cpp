@@ -157,7 +157,7 @@ int job_stop(Call& call) {
   call.flags.add("purge", flags.purge, "Remove the job immediately instead of waiting for garbage collection.");
   call.flags.add("yes", flags.yes, "Skip the confirmation prompt.");
   call.flags.add("verbose", flags.verbose, "Show full IDs and more detail.");
-  call.flags.add("global", flags.global, "Stop a multi-region job in all its regions.");
+  call.flags.add("global", flags.global, "Has no effect.");
   call.flags.add("no-shutdown-delay", flags.no_shutdown_delay,
                  "Do not wait for the shutdown delay of groups and tasks.");
   call.flags.add("eval-priority", flags.priority, "Priority of the resulting evaluation.");

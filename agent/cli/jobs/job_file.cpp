@@ -192,8 +192,8 @@ void JobFileFlags::add_to(config::Flags& flags, const Streams& io) {
   using Taken = std::expected<void, std::string>;
   flags.add("json", json, "Parse the file as HTTP API JSON instead of HCL.");
   flags.add("hcl2-strict", strict, "Reject values for variables that the job file does not declare. Default true.");
-  flags.add("vault-namespace", vault_namespace, "Override the job's Vault namespace.", "name");
-  flags.add("consul-namespace", consul_namespace, "Override the job's Consul namespace.", "name");
+  flags.add("vault-namespace", vault_namespace, "Has no effect.", "name");
+  flags.add("consul-namespace", consul_namespace, "Has no effect.", "name");
   flags.add("var", "name=value", "Set a job file variable. Can be repeated.", [this](std::string_view given) -> Taken {
     const auto equals = given.find('=');
     if (equals == std::string_view::npos || equals == 0) return std::unexpected("expected name=value");

@@ -36,7 +36,7 @@ struct DebugFlags {
              "Event topics to collect: \"all\", or a comma-separated list of TOPIC[:KEY]. Default \"none\".", "topics")
         .add("event-index", event_index, "Collect events starting at this index.")
         .add("log-level", log_level, "Minimum log level to collect. Default TRACE.", "level")
-        .add("log-include-location", location, "Include the source location in each log line. Default true.")
+        .add("log-include-location", location, "Has no effect.")
         .add("log-lookback", lookback,
              "Also collect the journal of each agent's \"nomad\" systemd unit for this period before now.")
         .add("log-file-export", log_file, "Also collect each agent's log_file.")

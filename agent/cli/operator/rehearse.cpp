@@ -45,7 +45,7 @@ constexpr std::array rehearse_flags{
     RehearseFlag{"remedies", "count", "Number of weak spots for which a survey rehearses a remedy. Default 20."},
     RehearseFlag{"exhaustive", "", "Make a survey also simulate losses that are like one it has simulated."},
     RehearseFlag{"rack", "key", "Node metadata key that identifies the rack. Default rack."},
-    RehearseFlag{"for", "duration", "Simulated duration. Default 10m."},
+    RehearseFlag{"for", "duration", "Simulated duration. Default 10m, or more for a long scenario."},
     RehearseFlag{"seeds", "count", "Number of runs with different seeds, used to estimate probabilities. Default 1."},
     RehearseFlag{"seed", "number", "The seed of the first run. Default 1."},
     RehearseFlag{"expect", "what",

@@ -33,7 +33,7 @@ int operator_root_keyring_list(Call& call) {
 int operator_root_keyring_remove(Call& call) {
   bool force = false;
   call.flags.add("force", force,
-                 "Remove the key even if variables are encrypted with it. The variables are re-encrypted first.");
+                 "Remove the key even if variables or workload identities use it. Variables are re-encrypted first.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1 || call.args[0].empty()) return call.usage("This command requires one argument: <key ID>");
   const std::string& prefix = call.args[0];
@@ -57,7 +57,7 @@ int operator_root_keyring_rotate(Call& call) {
   bool now = false;
   bool verbose = false;
   core::Duration prepublish{};
-  call.flags.add("full", full, "Re-encrypt all variables with the new key. The leader does this in the background.");
+  call.flags.add("full", full, "Re-encrypt all variables with the new key, in the background. Requires -now.");
   call.flags.add("now", now, "Activate the new key immediately.");
   call.flags.add(
       "prepublish", prepublish,

@@ -50,7 +50,8 @@ int scheduler_set_config(Call& call) {
   };
   Switch switches[] = {
       {"memory-oversubscription", "MemoryOversubscriptionEnabled", "Allow tasks to use memory up to their memory_max."},
-      {"reject-job-registration", "RejectJobRegistration", "Reject requests to register, dispatch or scale jobs."},
+      {"reject-job-registration", "RejectJobRegistration",
+       "Let only management tokens register, dispatch or scale jobs."},
       {"pause-eval-broker", "PauseEvalBroker", "Pause the eval broker, which stops all scheduling."}};
   Switch preemption[] = {
       {"preempt-batch-scheduler", "BatchSchedulerEnabled", "Allow batch jobs to preempt lower-priority allocations."},

@@ -216,7 +216,7 @@ int snapshot_save(Call& call) {
   std::string format = "own";
   call.flags.add("format", format,
                  "Snapshot format: `own`, or `nomad` for a file that HashiCorp's Nomad 2.0 can restore. The format "
-                 "`nomad` is not for backups: it marks all nodes as down and all allocations as lost.",
+                 "`nomad` is not for backups: it marks all nodes as down and live allocations as lost.",
                  "format");
   std::vector<std::string> keyring_paths;
   add_keyring_flag(call, keyring_paths);

@@ -142,7 +142,7 @@ int var_lock(Call& call) {
   call.flags.add("max-retry", flags.tries, "Maximum number of retries after connection or server errors.");
   call.flags.add("early-return", flags.early_return, "Exit instead of waiting if the lock is already held.");
   call.flags.add("backoff", flags.backoff, "Time between attempts to acquire the lock. Default 1.1 times the TTL.");
-  call.flags.add("shell", flags.shell, "Run the program with $SHELL, or /bin/sh if it is not set.");
+  call.flags.add("shell", flags.shell, "Run the program with $SHELL, or else /bin/sh. Default true.");
   call.flags.add("verbose", flags.verbose, "Print progress messages to standard error.");
   std::string form;
   call.flags.add("out", form, "Has no effect, as in Nomad: the variable is not printed.", "format");

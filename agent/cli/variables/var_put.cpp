@@ -16,7 +16,7 @@ int var_put(Call& call) {
   bool force = false;
   bool verbose = false;
   shown.add_to(call, "none");
-  call.flags.add("in", form, "Input format: hcl or json.", "format");
+  call.flags.add("in", form, "Format of standard input: hcl or json (the default).", "format");
   call.flags.add("check-index", index,
                  "Write the variable only if its modify index matches this value. Use 0 for a new variable.");
   call.flags.add("force", force, "Overwrite the variable regardless of its modify index.");

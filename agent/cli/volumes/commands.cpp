@@ -28,8 +28,8 @@ constexpr Command volume_commands[] = {
     {.name = "volume create",
      .arguments = "[options] <input>",
      .synopsis = "Create a volume",
-     .help = "Creates a volume through its plugin from a specification file (\"-\" for standard input). An\n"
-             "existing volume is updated, and expanded if capacity_min has increased.",
+     .help = "Creates a volume through its plugin from a specification file (\"-\" for standard input). A volume\n"
+             "with the same ID is updated, and expanded if capacity_min has increased.",
      .run = volume_create,
      .examples = "nomad volume create volume.hcl"},
     {.name = "volume delete",
