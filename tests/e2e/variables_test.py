@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import json
 import os
+import signal
 import time
 import unittest
 from typing import Any
@@ -94,6 +95,21 @@ class VariablesTest(support.TestCase):
         self.assertEqual(first.wait(support.PATIENCE), 0)
         with open(path, encoding="utf-8") as file:
             self.assertEqual(file.read().split(), ["begin", "end"] * 2)
+
+    def test_a_locked_program_is_killed_when_the_agent_goes_silent(self) -> None:
+        agent = self.agent("silent", SERVER).start().answers()
+        wait_until(lambda: agent.nomad("var", "put", "app/leader", "a=b")[0] == 0, "a write")
+        command = [support.NOMAD, "var", "lock", "-ttl", "10s", "-delay", "1s", "app/leader", "sleep 600 & echo $!; wait"]
+        with support.subprocess.Popen(command, env={**os.environ, **agent.cli_variables()},
+                                      stdout=support.subprocess.PIPE) as holder:
+            program = support.Process(holder.stdout.readline())
+            agent.signal(signal.SIGSTOP)
+            try:
+                wait_until(lambda: not program.lives(), "the shell's child is killed")
+            finally:
+                agent.signal(signal.SIGCONT)
+                program.kill()
+        self.assertEqual(holder.returncode, 1)
 
     def test_a_lock_that_is_not_renewed_is_free_after_its_delay(self) -> None:
         agent = self.started()

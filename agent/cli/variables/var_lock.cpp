@@ -1,6 +1,9 @@
 // `nomad var lock` runs a local program while holding a variable lock.
+#include <algorithm>
 #include <csignal>
 #include <cstdlib>
+#include <filesystem>
+#include <fstream>
 #include <optional>
 
 #include <spawn.h>
@@ -51,6 +54,19 @@ std::expected<pid_t, std::string> started(const std::vector<std::string>& words,
   return out;
 }
 
+// The program shares our process group, so that it can read the terminal. Each process is stopped first, or it could
+// start another child meanwhile.
+void kill_with_descendants(pid_t process) {
+  kill(process, SIGSTOP);
+  std::error_code error;
+  for (std::filesystem::directory_iterator thread(fmt::format("/proc/{}/task", process), error), end; thread != end;
+       thread.increment(error)) {
+    std::ifstream children(thread->path() / "children");
+    for (pid_t child = 0; children >> child;) kill_with_descendants(child);
+  }
+  kill(process, SIGKILL);
+}
+
 class VariableLock {
  public:
   VariableLock(Call& call, const VarSpec& spec, const LockFlags& flags) : call_(call), flags_(flags) {
@@ -69,23 +85,31 @@ class VariableLock {
     body_.get_object()["Lock"] = at(*done, "Lock");
     return true;
   }
+  std::int64_t renewal_time() const { return confirmed_at_ + flags_.ttl.count() / 10 * 7; }
+  /// Gives up before the servers can give the lock to somebody else.
   std::expected<void, std::string> renew() {
-    const auto done = ask("lock-renew");
+    const auto done = ask("lock-renew", confirmed_at_ + (flags_.ttl + flags_.delay / 2).count());
     if (!done) return std::unexpected(done.error().text);
     return {};
   }
   std::expected<void, std::string> release() {
     body_.get_object().erase("Items");
-    const auto done = ask("lock-release");
+    const auto done = ask("lock-release", call_.io().now() + flags_.ttl.count());
     if (!done) return std::unexpected("lock release: " + done.error().text);
     return {};
   }
 
  private:
   // Sends a lock operation. Retries up to -max-retry times after connection errors and 5xx responses.
-  std::expected<Json, ApiError> ask(const std::string& operation) {
+  std::expected<Json, ApiError> ask(const std::string& operation, std::optional<std::int64_t> deadline = {}) {
     for (std::int64_t left = flags_.tries;; --left) {
+      const std::int64_t sent_at = call_.io().now();
+      if (deadline && sent_at >= *deadline) return std::unexpected(ApiError{0, "the lock has expired"});
+      call_.api().options().patience =
+          deadline ? std::min(flags_.ttl / 5, core::Duration(*deadline - sent_at)) : flags_.ttl;
       auto done = call_.api().put(path_, {{operation, ""}}, &body_);
+      if (done) confirmed_at_ = sent_at;
+      if (deadline && call_.io().now() + lock_retry_delay >= *deadline) return done;
       if (done || left <= 0 || (done.error().status != 0 && done.error().status < 500)) return done;
       call_.io().sleep(lock_retry_delay);
     }
@@ -95,6 +119,7 @@ class VariableLock {
   const LockFlags& flags_;
   std::string path_;
   Json body_;
+  std::int64_t confirmed_at_ = 0;  // when the last successful request was sent
 };
 
 // Runs the program and renews the lock until the program exits. Kills the program if the lock is lost. Errors are
@@ -107,8 +132,6 @@ std::expected<void, std::string> run_locked(Call& call, VariableLock& lock, cons
   sigaction(SIGTERM, &action, nullptr);
   const auto program = started(words, flags.shell);
   if (!program) return std::unexpected("error executing protected function " + program.error());
-  const std::int64_t renew_every = flags.ttl.count() / 10 * 7;
-  std::int64_t renew_at = call.io().now() + renew_every;
   std::string lost;
   for (int status = 0;;) {
     if (waitpid(*program, &status, WNOHANG) == *program) {
@@ -122,11 +145,10 @@ std::expected<void, std::string> run_locked(Call& call, VariableLock& lock, cons
       caught_signal = 0;
       kill(*program, signal);
     }
-    if (lost.empty() && call.io().now() >= renew_at) {
-      renew_at = call.io().now() + renew_every;
+    if (lost.empty() && call.io().now() >= lock.renewal_time()) {
       if (const auto renewed = lock.renew(); !renewed) {
         lost = renewed.error();
-        kill(*program, SIGKILL);
+        kill_with_descendants(*program);
       }
     }
     call.io().sleep(child_poll_interval);
