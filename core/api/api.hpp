@@ -191,6 +191,8 @@ class View {
   /// does not have the allocation.
   virtual std::optional<boost::json::value> checks(const std::string& /*alloc_id*/) const { return std::nullopt; }
   virtual std::vector<std::string> known_servers() const = 0;
+  /// Whether this agent's client gives the driver's tasks a file system of their own.
+  virtual bool isolates_tasks(const std::string& /*driver*/) const { return true; }
   /// An allocation of this client; null: it has none of this id.
   virtual const model::Allocation* alloc(const std::string& /*alloc_id*/) const { return nullptr; }
 

@@ -373,6 +373,11 @@ bool Client::can_collect(const std::string& alloc_id) const {
   return runner != nullptr && runner->may_remove_folder();
 }
 
+bool Client::isolates_tasks(const std::string& driver) const {
+  const drivers::Row* const row = machine_->get<Drivers>().rows().find(driver);
+  return row != nullptr && row->abilities.files != drivers::Files::host;
+}
+
 std::vector<CheckResult> Client::check_results(const std::string& alloc_id) const {
   return machine_->get<HealthWatch>().results(alloc_id);
 }

@@ -308,6 +308,8 @@ class Client {
   bool can_collect(const std::string& alloc_id) const;
   /// What the checks of the allocation's services have come to, by their ids.
   std::vector<CheckResult> check_results(const std::string& alloc_id) const;
+  /// False for a driver without file system isolation, and for one whose plugin has not answered yet.
+  bool isolates_tasks(const std::string& driver) const;
   /// Every allocation it holds, by id.
   std::vector<const model::Allocation*> allocs() const;
   /// For metrics; of an allocation that it holds.

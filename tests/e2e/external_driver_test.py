@@ -33,6 +33,7 @@ client {
   MORE
 }
 """
+ACL = "acl { enabled = true }\n"
 TRAPS = "trap 'echo got USR1' USR1; echo pid $$; while :; do sleep 0.05; done"
 BRIDGE = 'network {\n mode = "bridge"\n hostname = "till"\n dns { servers = ["10.0.0.53"] }\n port "http" { to = 8080 }\n}'
 SERVES = "echo pid $$; cd $NOMAD_TASK_DIR; echo page >index.html; exec python3 -m http.server 8080"
@@ -131,6 +132,23 @@ class ExternalDriverTest(DriverCase):
         terminal.shows("it is 42")
         terminal.type("exit 5\r")
         self.assertEqual(terminal.ended(), 5)
+
+    def test_exec_without_isolation_needs_alloc_node_exec(self):
+        os.chmod(self.folder, 0o755)
+        self.driver = plugins.Plugin(self.folder, "shell")
+        server = self.agent("server", "server {\n enabled = true\n bootstrap_expect = 1\n}\n" + ACL).start().answers()
+        client = self.agent("client", f'client {{\n enabled = true\n servers = ["127.0.0.1:{server.rpc}"]\n}}\n' + ACL
+                            + plugins.agent_config(self.driver)).start().answers()
+        wait_until(server.leader, "a leader")
+        self.node, server.token = server, server.request("PUT", "/v1/acl/bootstrap").json()["SecretID"]
+        alloc, _ = self.started("web", TRAPS)
+        for capability, is_allowed in (("alloc-exec", False), ("alloc-node-exec", True)):
+            rules = f'namespace "default" {{ capabilities = ["read-job", "alloc-exec", "{capability}"] }}'
+            server.request("PUT", f"/v1/acl/policy/{capability}", {"Name": capability, "Rules": rules})
+            token = server.request("PUT", "/v1/acl/token", {"Type": "client", "Policies": [capability]}).json()["SecretID"]
+            for agent in (server, client):
+                _, output, errors = agent.nomad("alloc", "exec", "-token", token, alloc["ID"], "echo", "in", stdin="")
+                self.assertEqual((output == "in\n", "Permission denied" in errors), (is_allowed, not is_allowed), errors)
 
     def test_failures_and_restarts(self):
         self.begin(capabilities={"exec": False, "mounts": False, "networks": ["host"]},

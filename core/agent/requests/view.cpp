@@ -265,6 +265,9 @@ class Views::View final : public api::View {
       out.emplace(result.id, describe::to_json(result));
     return out.empty() ? boost::json::value() : boost::json::value(std::move(out));
   }
+  bool isolates_tasks(const std::string& driver) const override {
+    return client_ != nullptr && client_->isolates_tasks(driver);
+  }
   std::vector<std::string> known_servers() const override {
     if (client_ != nullptr && server_ == nullptr) return client_->status().servers;
     return server_ != nullptr ? server_->server_addresses() : std::vector<std::string>{};

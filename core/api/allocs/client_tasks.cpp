@@ -32,17 +32,29 @@ std::optional<Answer> no_websocket(const Call& call) {
   return std::nullopt;
 }
 
-/// Whether the caller may exec into the task. A raw_exec task also requires alloc-node-exec, because it gives access to
-/// the host.
-bool may_exec(const Call& call, const std::string& task) {
+/// Exec into a task without isolation gives access to the host, so it also requires alloc-node-exec. Only the task's
+/// own client knows whether an external driver isolates.
+std::optional<Outcome> exec_refused(Call& call, const std::string& task) {
   const auto stored = call.view.state() != nullptr ? call.state().alloc(call.id) : nullptr;
-  const model::Allocation* const alloc = stored != nullptr ? stored.get() : call.view.alloc(call.id);
-  if (alloc == nullptr || alloc->job == nullptr) return true;  // the request fails later, when the task is not found
+  const model::Allocation* const local = call.view.alloc(call.id);
+  const model::Allocation* const alloc = stored != nullptr ? stored.get() : local;
+  // Without such a task, the request fails later.
+  if (alloc == nullptr || alloc->job == nullptr) return std::nullopt;
   const model::TaskGroup* const group = alloc->job->find_group(alloc->task_group);
-  if (group == nullptr) return true;
-  const bool is_on_host = std::ranges::any_of(
-      group->tasks, [&](const model::Task& one) { return one.name == task && one.driver == "raw_exec"; });
-  return !is_on_host || call.may("alloc-node-exec", alloc->namespace_);
+  if (group == nullptr) return std::nullopt;
+  const auto found = std::ranges::find(group->tasks, task, &model::Task::name);
+  if (found == group->tasks.end()) return std::nullopt;
+  if (found->driver != "raw_exec") {
+    if (local == nullptr || call.view.isolates_tasks(found->driver)) return std::nullopt;
+    if (call.request.trusted && call.view.acl().enabled) {
+      auto identity = call.view.identity(secret_of(call.request));
+      if (!identity) return AskIdentity{secret_of(call.request)};
+      if (!identity->has_value()) return permission_denied();
+      call.identity = std::move(**identity);
+    }
+  }
+  if (call.may("alloc-node-exec", alloc->namespace_)) return std::nullopt;
+  return denied_without("alloc-node-exec");
 }
 
 /// Returns an error for a cross-site garbage collection request. These routes also accept GET, and the router's
@@ -118,7 +130,7 @@ Outcome talk_to(Call& call, TalkToTask what) {
   if (!tty) return failure(500, fmt::format("tty value is not a boolean: {}", tty.error()));
   what.tty = *tty;
   if (auto refused = no_websocket(call)) return std::move(*refused);
-  if (!may_exec(call, what.task)) return denied_without("alloc-node-exec");
+  if (auto refused = exec_refused(call, what.task)) return std::move(*refused);
   if (auto there = other_client(call)) {
     // Nomad's API clients expect to receive the error as a websocket message, so upgrade the connection anyway.
     const auto* const refused = base::get_if<Answer>(&*there);
