@@ -16,6 +16,8 @@ using core::describe::Kind;
 using core::describe::Type;
 
 constexpr std::array growing_lists{"start_join", "retry_join", "enabled_schedulers", "servers"};
+// Zero turns these limits off. For other settings, it keeps the earlier value.
+constexpr std::array limits_with_zero{"https_handshake_timeout", "decompression_file_count_limit"};
 
 bool is_zero(const json::value& value) {
   if (value.is_string()) return value.get_string().empty();
@@ -76,7 +78,7 @@ class Merger {
         if (!is_zero(later) || (fallback && *static_cast<const bool*>(fallback))) slot = later;
         break;
       default:
-        if (!is_zero(later)) slot = later;
+        if (!is_zero(later) || std::ranges::count(limits_with_zero, field.name) != 0) slot = later;
     }
     if (slot.is_null()) into.erase(field.json_name);
   }

@@ -147,6 +147,16 @@ TEST(AgentConfig, ReadsHclAndJsonAlike) {
   }
 }
 
+TEST(AgentConfig, ZeroTurnsALimitOff) {
+  const AgentConfig config = config_of(
+      {R"(limits { https_handshake_timeout = "0s" } client { artifact { decompression_file_count_limit = 0 } })"});
+  EXPECT_EQ(config.limits.https_handshake_timeout.count(), 0);
+  EXPECT_EQ(config.client.artifact.decompression_file_count_limit, 0);
+  const AgentConfig unset = config_of({R"(limits { http_max_conns_per_client = 5 } client { artifact {} })"});
+  EXPECT_NE(unset.limits.https_handshake_timeout.count(), 0);
+  EXPECT_NE(unset.client.artifact.decompression_file_count_limit, 0);
+}
+
 TEST(AgentConfig, MergesLaterFilesOverEarlier) {
   const AgentConfig config = config_of(
       {R"(name = "a" datacenter = "east" leave_on_interrupt = true client { meta { a = "1" b = "1" } servers = ["s1"]
