@@ -220,7 +220,7 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   out.revision = own_revision;
   out.meta = config.client.meta;
   out.alloc_dir = alloc_dir;
-  if (config.data_dir.empty()) out.state_dir.clear();
+  if (config.data_dir.empty() && (config.dev_mode || config.client.state_dir.empty())) out.state_dir.clear();
   out.dev = config.dev_mode;
   out.max_kill_timeout = config.client.max_kill_timeout;
   const auto& drain = config.client.drain_on_shutdown;

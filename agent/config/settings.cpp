@@ -163,7 +163,9 @@ constexpr Setting rows[] = {
     {"client.intro_token",
      "Introduction token for the client's first registration. Can also be set with `NOMAD_CLIENT_INTRO_TOKEN` or the "
      "file `intro_token.jwt` in `client.state_dir`."},
-    {"client.state_dir", "Directory for client state. Default: `client` in `data_dir`."},
+    {"client.state_dir",
+     "Directory for the records of running tasks. Default: `client` in `data_dir`. The node's identity and allocations "
+     "are stored here only if `data_dir` is not set."},
     {"client.alloc_dir", "Directory for allocation data. Default: `alloc` in `data_dir`."},
     {"client.alloc_mounts_dir",
      "Directory in which external drivers such as exec2 find their tasks' directories. Default: `alloc_mounts` beside "

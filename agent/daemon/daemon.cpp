@@ -133,7 +133,7 @@ std::string folder_for_file(const fs::path& data) {
 }
 
 std::string prepare_folders(const AgentConfig& config, Folders& folders) {
-  folders.data = config.data_dir;
+  folders.data = config.data_dir.empty() && !config.dev_mode ? config.client.state_dir : config.data_dir;
   if (config.data_dir.empty() && config.client.enabled) {
     std::string pattern = (fs::temp_directory_path() / "NomadClient-XXXXXX").string();
     if (mkdtemp(pattern.data()) == nullptr) return "mkdtemp " + pattern + ": " + std::strerror(errno);
@@ -143,8 +143,12 @@ std::string prepare_folders(const AgentConfig& config, Folders& folders) {
   const fs::path base = config.data_dir.empty() ? folders.temporary : fs::path(config.data_dir);
   folders.alloc = config.client.alloc_dir.empty() ? base / "alloc" : fs::path(config.client.alloc_dir);
   folders.state = config.client.state_dir.empty() ? base / "client" : fs::path(config.client.state_dir);
-  if (config.data_dir.empty()) return "";
   std::error_code error;
+  if (config.data_dir.empty()) {
+    // The disk would make these folders private, but they may also lead to `alloc_dir`. It reports an error itself.
+    fs::create_directories((fs::path(folders.data) / "").parent_path().parent_path(), error);
+    return "";
+  }
   const bool made = fs::create_directories(config.data_dir, error);
   if (error) return fmt::format("failed to create data_dir \"{}\": {}", config.data_dir, error.message());
   // Tasks of other users pass through it to their own folders; of a server it is nobody's business.

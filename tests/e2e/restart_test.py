@@ -1,6 +1,7 @@
 """An agent with a data directory ends, softly or not, and starts again: its tasks are the same processes."""
 
 import os
+import pathlib
 import signal
 import unittest
 
@@ -28,6 +29,24 @@ class RestartTest(support.TestCase):
         agent.start().answers()
         wait_until(lambda: agent.leader(), "it leads again")
         agent.node_is("one", "ready")
+
+    def test_a_client_without_a_data_dir_keeps_its_state_in_its_state_dir(self):
+        server = self.agent("server", CONFIG.partition("client")[0]).start().answers()
+        client = self.agent("two")
+        client.configure(f'client {{\n enabled = true\n servers = ["127.0.0.1:{server.rpc}"]\n'
+                         f' state_dir = "{client.data}/client"\n alloc_dir = "{client.data}/alloc"\n}}\n')
+        file = pathlib.Path(client.config)
+        file.write_text(file.read_text().replace(f'data_dir = "{client.data}"', f'plugin_dir = "{client.data}/plugins"'))
+        client.start().answers()
+        node = server.node_is("two", "ready")["ID"]
+        self.run_job(server, "steady")
+        alloc, = server.running("steady")
+        process = server.task_process(alloc)
+        client.crash()
+        client.start().answers()
+        self.assertEqual(wait_until(lambda: client.read("/v1/agent/self")["stats"]["client"]["node_id"], "its ID"), node)
+        self.assertEqual(server.task_process(alloc), process)
+        self.assertTrue(process.lives())
 
     def test_killed_agent_finds_its_service_again(self):
         agent = self.started()
