@@ -107,7 +107,7 @@ void check_scaling(const model::TaskGroup& group, const model::Job& job, Errors&
   if (min < 0) out.emplace_back("minimum count must be specified and non-negative");
   if (scaling.max < 0) out.emplace_back("maximum count must be specified and non-negative");
   if (min > scaling.max) out.emplace_back("task group count must not be greater than maximum count in scaling policy");
-  if (!job.is_service() && !job.is_batch() && scaling.enabled) {
+  if (job.is_system() && scaling.enabled) {
     out.push_back(fmt::format("scaling is not allowed for jobs of type \"{}\"", job.type));
     return;
   }

@@ -52,6 +52,11 @@ TEST(Validate, MaxParallelNeedsATemplateThatRestartsAService) {
   EXPECT_TRUE(errors_with("max_parallel = 1", "type = \"batch\"").contains("requires a service or system job"));
 }
 
+TEST(Validate, OnlyASystemJobRefusesScaling) {
+  EXPECT_EQ(errors_of(small_job("type = \"sysbatch\"", "scaling { max = 1 }")), "");
+  EXPECT_TRUE(errors_of(small_job("type = \"system\"", "scaling { max = 1 }")).contains("scaling is not allowed"));
+}
+
 TEST(Validate, ZeroMeansTheDefaultWhereItDoesInNomad) {
   Job job = parse_good(small_job("", "service {\nweights { passing = 0 }\n}", "kill_timeout = \"0s\""));
   core::jobspec::canonicalize(job);
