@@ -115,7 +115,8 @@ void describe(Keys<VaultTrouble>& keys) {
 void describe(Keys<Clone>& keys) {
   keys.named("the \"clone\" action")
       .key("clone", &Clone::who,
-           "copies this machine's disk to another machine, as when both are created from one image")
+           "copies this machine's disk to another machine, as when both are created from one image; a stopped source "
+           "is preferred")
       .required()
       .key("onto", &Clone::onto, "the machine that restarts with the copy")
       .required();

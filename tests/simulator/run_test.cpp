@@ -81,6 +81,48 @@ TEST(Run, ALeaderWhoseLinksLoseAllLeadsNoMore) {
   EXPECT_GT(result.coverage.count("a leader was deposed"), 0U);
 }
 
+TEST(Run, LossReachesLinksWithTheirOwnSettings) {
+  const RunResult result = run_of(
+      "cluster: {servers: 3}\n"
+      "network: {same_rack: {latency: 1ms}}\n"
+      "timeline: [{at: 10s, loss: 100%, for: 15s}]\n"
+      "expect: [{count_of: leader lost, is: 1..9, from: 10s}]\n"
+      "until: 40s\n",
+      1);
+  EXPECT_EQ(result.verdict, Verdict::held) << why(result);
+}
+
+TEST(Run, InRestrictsASet) {
+  const RunResult result = run_of(
+      "cluster: {servers: [{count: 2}, {count: 1, datacenter: far}]}\n"
+      "sets: {trio: servers}\n"
+      "timeline: [{at: 10s, crash: trio in far}]\n"
+      "expect: [{count_of: agent ended, is: 1}]\n"
+      "until: 40s\n",
+      1);
+  EXPECT_EQ(result.verdict, Verdict::held) << why(result);
+}
+
+TEST(Run, ReformatDamagesOnlyAMinority) {
+  const RunResult result = run_of(
+      "cluster: {servers: 3}\n"
+      "timeline: [{at: 10s, reformat: servers}]\n"
+      "expect: [{count_of: agent ended, is: 1}]\n"
+      "until: 40s\n",
+      1);
+  EXPECT_EQ(result.verdict, Verdict::held) << why(result);
+}
+
+TEST(Run, CloneCopiesARunningNode) {
+  const RunResult result = run_of(
+      "cluster: {servers: 1, clients: 2}\n"
+      "timeline: [{at: 25s, clone: 1 random client, onto: client-2}]\n"
+      "expect: [{count_of: agent client-2 ended, is: 1..9}]\n"
+      "until: 40s\n",
+      1);
+  EXPECT_EQ(result.verdict, Verdict::held) << why(result);
+}
+
 TEST(Program, SaysWhatIsWrongWithAScenario) {
   const std::string file = testing::TempDir() + "/wrong.yaml";
   std::FILE* const out = fopen(file.c_str(), "w");

@@ -63,8 +63,12 @@ void Director::choose_one(const Selector& selector, const std::set<NodeId>& take
       if (it_ && is_in(*it_)) chosen.insert(*it_);
       break;
     case Kind::named:
-      if (const auto set = scenario_.sets.find(selector.name); set != scenario_.sets.end())
-        return take_all(choose(set->second, taken, wants_up));
+      if (const auto set = scenario_.sets.find(selector.name); set != scenario_.sets.end()) {
+        std::set<NodeId> excluded = taken;
+        for (NodeId node = 0; node < all; ++node)
+          if (!is_in(node)) excluded.insert(node);
+        return take_all(choose(set->second, excluded, wants_up));
+      }
       if (const auto node = cluster_.find(selector.name); node && is_in(*node)) chosen.insert(*node);
       break;
     case Kind::random_servers:

@@ -166,6 +166,7 @@ void Director::end_faults() {
   over_ = true;
   io_sim::World& world = cluster_.world();
   faults_.all_end(world.now());
+  set_loss(std::nullopt);
   world.network().everywhere().loss = 0;
   world.fault_points().disarm_all();
   world.troubles().end_all();

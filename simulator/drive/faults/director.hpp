@@ -166,6 +166,7 @@ class Director {
   void act(const Doing& doing, const Flaky& flaky);
   void act(const Doing& doing, const ForgetConnections& fault);
   void act(const Doing& doing, const NewAddress& change);
+  std::optional<double> set_loss(std::optional<double> share);
   void worsen(Pair way, io_sim::Link link);
   void mend(Pair way);
   void mend_all();
@@ -238,7 +239,9 @@ class Director {
   bool over_ = false;
   std::uint64_t last_job_ = 0;
   double usual_loss_ = 0;
-  struct Usual {  // of a node, when the run begins
+  std::optional<double> loss_;              // of the active "loss" step
+  std::map<Pair, double> replaced_losses_;  // what that step replaced, on links with their own settings
+  struct Usual {                            // of a node, when the run begins
     core::Duration lag;
     double drift = 0;
     core::Duration offset;

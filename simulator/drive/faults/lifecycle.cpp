@@ -52,8 +52,13 @@ void Director::act(const Doing& doing, const Restart& restart) {
 
 // What the others must be able to make good stays within what they can.
 std::vector<NodeId> Director::those_that_may_forget(const Selectors& selectors) {
-  std::vector<NodeId> who = choose(selectors, {}, true);
-  std::erase_if(who, [&](NodeId node) { return !cluster_.world().damage().may_damage(node); });
+  io_sim::DamageBudget budget = cluster_.world().damage();  // a copy: the world records the actual damage
+  std::vector<NodeId> who;
+  for (const NodeId node : choose(selectors, {}, true)) {
+    if (!budget.may_damage(node)) continue;
+    budget.damaged(node);
+    who.push_back(node);
+  }
   return who;
 }
 
@@ -76,7 +81,8 @@ void Director::act(const Doing& doing, const RemoveData& removal) {
 }
 
 void Director::act(const Doing& doing, const Backup& backup) {
-  for (const NodeId node : those_that_may_forget(backup.who)) {
+  for (const NodeId node : choose(backup.who, {}, true)) {
+    if (!cluster_.world().damage().may_damage(node)) continue;
     tell(fmt::format("the disk of {} is copied", cluster_.name(node)));
     const auto copy = std::make_shared<io_sim::Disk>();
     copy->copy(cluster_.world().disk(node));
@@ -130,8 +136,9 @@ void Director::act(const Doing& doing, const VaultTrouble& trouble) {
 }
 
 void Director::act(const Doing&, const Clone& clone) {
-  const std::vector<NodeId> from = choose(clone.who, {}, false);
+  std::vector<NodeId> from = choose(clone.who, {}, false);
   const std::vector<NodeId> onto = choose(clone.onto, {}, true);
+  if (from.empty() && !onto.empty()) from = choose(clone.who, {onto.front()}, true);
   if (from.empty() || onto.empty() || from.front() == onto.front()) return;
   tell(fmt::format("{} starts again with a copy of the disk of {}", cluster_.name(onto.front()),
                    cluster_.name(from.front())));

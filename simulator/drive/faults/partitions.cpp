@@ -1,4 +1,5 @@
 // The network: cuts of every form, links that are worse than the others, and their end.
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -46,19 +47,40 @@ void Director::act(const Doing& doing, const Partition& partition) {
   });
 }
 
+// Sets the loss of all links, or restores it if `share` is empty. Returns the previous setting.
+std::optional<double> Director::set_loss(std::optional<double> share) {
+  io_sim::Network& network = cluster_.world().network();
+  const auto change = [&](Pair way, double loss) {
+    io_sim::Link link = network.link(way.first, way.second);
+    link.loss = loss;
+    network.set_link(way.first, way.second, std::move(link));
+  };
+  for (const auto& [way, loss] : std::exchange(replaced_losses_, {})) change(way, loss);
+  network.everywhere().loss = share.value_or(usual_loss_);
+  for (NodeId from = 0; share && from < cluster_.size(); ++from)
+    for (NodeId to = 0; to < cluster_.size(); ++to) {
+      const io_sim::Link& link = network.link(from, to);
+      if (&link == &network.everywhere()) continue;
+      const Pair way{from, to};
+      replaced_losses_[way] = link.loss;
+      change(way, worse_.contains(way) ? std::max(*share, link.loss) : *share);
+    }
+  return std::exchange(loss_, share);
+}
+
 void Director::act(const Doing&, const Heal&) {
   if (cluster_.world().network().cuts() > 0) tell("the network heals");
   cluster_.world().network().heal_all();
+  set_loss(std::nullopt);
   mend_all();
-  cluster_.world().network().everywhere().loss = usual_loss_;
 }
 
 void Director::act(const Doing& doing, const Loss& loss) {
   const double share = draw(rng_, loss.share);
-  cluster_.world().network().everywhere().loss = share;
+  set_loss(share);
   tell(fmt::format("the network loses {:.1f} % of the packets", share * 100));
   undo(doing, [this] {
-    cluster_.world().network().everywhere().loss = usual_loss_;
+    set_loss(std::nullopt);
     tell("packet loss is back to normal");
   });
 }
@@ -108,6 +130,8 @@ void Director::act(const Doing& doing, const Flaky& flaky) {
   const auto loss = share(flaky.loss);
   const auto duplication = share(flaky.duplication);
   const auto reordering = share(flaky.reordering);
+  // A "loss" step is suspended while links are saved or restored, so that either fault can end first.
+  const auto suspended = set_loss(std::nullopt);
   for (const auto& [from, to] : ways) {
     io_sim::Link link = network.link(from, to);
     if (loss) link.loss = *loss;
@@ -119,11 +143,14 @@ void Director::act(const Doing& doing, const Flaky& flaky) {
     if (flaky.largest_packet) link.largest_packet = *flaky.largest_packet;
     worsen({from, to}, std::move(link));
   }
+  set_loss(suspended);
   std::vector<NodeId> all;
   for (const auto& side : sides) all.insert(all.end(), side.begin(), side.end());
   tell(fmt::format("links between {} are flaky", names(all)));
   undo(doing, [this, ways] {
+    const auto active = set_loss(std::nullopt);
     for (const Pair& way : ways) mend(way);
+    set_loss(active);
     tell("the links are back to normal");
   });
 }

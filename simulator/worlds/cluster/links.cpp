@@ -33,7 +33,8 @@ std::vector<NodeId> members_of(const Selectors& selectors, const Scenario& scena
   for (const Selector& selector : selectors) {
     if (const auto set = scenario.sets.find(selector.name);
         selector.kind == Selector::Kind::named && set != scenario.sets.end()) {
-      for (const NodeId node : members_of(set->second, scenario, nodes)) out.push_back(node);
+      for (const NodeId node : members_of(set->second, scenario, nodes))
+        if (selector.in.empty() || nodes[node].is_in(selector.in)) out.push_back(node);
       continue;
     }
     for (NodeId node = 0; node < nodes.size(); ++node) {
