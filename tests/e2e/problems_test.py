@@ -101,7 +101,7 @@ class ProblemsTest(support.TestCase):
         wait_until(lambda: "This is a canary of version 1. At least 1 earlier allocation failed too."
                    in problem(agent, "web", "crash-loop")["Cause"], "the first canary is remembered")
         self.assertEqual(agent.nomad("node", "eligibility", "-disable", "-self")[0], 0)
-        self.run_job(agent, "late")
+        self.run_job(agent, "late", more='constraint {\n attribute = "${node.unique.name}"\n value = "dev"\n}')
         self.assertIn('Node "dev" meets its constraints, but was drained', problem(agent, "late", "unplaced")["Cause"])
         self.assertNotIn("meets its constraints", problem(agent, "cores", "unplaced")["Cause"])
 
