@@ -96,7 +96,7 @@ const std::vector<FlagKey>& flag_keys() {
       {"retry-join", path_of(&ServerJoin::retry_join), Form::repeated, "address",
        "Like -join, but retries until the join succeeds."},
       {"retry-max", path_of(&ServerJoin::retry_max), Form::integer, "number",
-       "Maximum number of -retry-join attempts, or 0 for no limit."},
+       "Maximum number of -retry-join retries, or 0 for no limit."},
       {"retry-interval", path_of(&ServerJoin::retry_interval), Form::duration, "duration",
        "Time between -retry-join attempts. Default 30s."},
       {"state-dir", path_of(&ClientConfig::state_dir), Form::text, "path", "Directory for client state."},

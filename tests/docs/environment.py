@@ -41,11 +41,11 @@ SECTIONS = {
                                               "certificate is verified unless the second is empty",
         "*_PROXY": "Proxy for requests to Consul, Vault and identity providers. Lower-case names work, too",
         "SSL_CERT_*": "Directories, and file, of the system's CA certificates",
-        "GIT_SSH_COMMAND": "SSH command for Git artifacts, if `client.artifact.set_environment_variables` passes it on",
+        "GIT_SSH_COMMAND": "SSH command for repositories, if `client.artifact.set_environment_variables` passes it on",
         "ZONEINFO": "Directory of the time zone database, for periodic jobs",
         "AWS_EC2_*_ENDPOINT *_ENV_URL": "Address of the metadata service that [`client.cloud`](../operating/cloud.md) names. "
                                         "Auto-join on AWS uses the first one too",
-        "AWS_*_KEY* AWS_SESSION_TOKEN GOOGLE_APPLICATION_*":
+        "AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_SESSION_TOKEN GOOGLE_APPLICATION_*":
             "Credentials for [auto-join](../operating/joining.md) on AWS and Google Cloud, and for artifacts as in the next row",
         "AWS_* GOOGLE_* STORAGE_*":
             "Credentials and addresses for [S3 and GCS artifacts](../jobs/artifacts.md#s3-and-google-cloud-storage), if "

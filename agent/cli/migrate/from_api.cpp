@@ -118,7 +118,8 @@ class ClusterReader {
     cluster_.set_heartbeat_grace(core::Duration(number(at(config, "Server"), "HeartbeatGrace")));
     cluster_.add_key_providers(at(config, "KEKProviders"));
     if (truth(at(config, "Audit"), "Enabled"))
-      cluster_.add(Severity::differs, "enterprise", "Audit logging is enabled, but this agent does not support it");
+      cluster_.add(Severity::differs, "enterprise",
+                   "Audit logging is enabled, and this agent has its own audit log: compare their settings");
   }
 
   void read_job(const Json& stub) {
