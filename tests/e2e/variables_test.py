@@ -111,6 +111,16 @@ class VariablesTest(support.TestCase):
                 program.kill()
         self.assertEqual(holder.returncode, 1)
 
+    def test_a_signal_reaches_the_locked_program_behind_its_shell(self) -> None:
+        agent = self.started()
+        command = [support.NOMAD, "var", "lock", "app/leader", "sleep 600 & echo $!; wait"]
+        with support.subprocess.Popen(command, env={**os.environ, **agent.cli_variables()},
+                                      stdout=support.subprocess.PIPE) as holder:
+            program = support.Process(holder.stdout.readline())
+            self.addCleanup(program.kill)
+            holder.terminate()
+        self.assertFalse(program.lives())
+
     def test_a_lock_that_is_not_renewed_is_free_after_its_delay(self) -> None:
         agent = self.started()
         wanted = {"Items": {"a": "b"}, "Lock": {"TTL": "10s", "LockDelay": "1s"}}

@@ -5,8 +5,10 @@
 #include <filesystem>
 #include <fstream>
 #include <optional>
+#include <set>
 
 #include <spawn.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -54,18 +56,47 @@ std::expected<pid_t, std::string> started(const std::vector<std::string>& words,
   return out;
 }
 
-// The program shares our process group, so that it can read the terminal. Each process is stopped first, or it could
-// start another child meanwhile.
-void kill_with_descendants(pid_t process) {
-  kill(process, SIGSTOP);
+std::vector<pid_t> children_of(pid_t process) {
+  std::vector<pid_t> out;
   std::error_code error;
   for (std::filesystem::directory_iterator thread(fmt::format("/proc/{}/task", process), error), end; thread != end;
        thread.increment(error)) {
     std::ifstream children(thread->path() / "children");
-    for (pid_t child = 0; children >> child;) kill_with_descendants(child);
+    for (pid_t child = 0; children >> child;) out.push_back(child);
   }
-  kill(process, SIGKILL);
+  return out;
 }
+
+// The program shares our process group, so that it can read the terminal. A shell that a signal ends passes it on to
+// nobody, so we adopt the orphans and send them the same signal.
+class LockedProgram {
+ public:
+  explicit LockedProgram(pid_t process) : process_(process) {}
+
+  void signal(int number) {
+    if (signal_ == SIGKILL) return;
+    signal_ = number;
+    signalled_ = {process_};
+    if (!status_) kill(process_, number);
+  }
+  /// Returns the program's wait status once it has ended, and after a signal also all its descendants.
+  std::optional<int> poll() {
+    int status = 0;
+    pid_t ended = 0;
+    while ((ended = waitpid(-1, &status, WNOHANG)) > 0)
+      if (ended == process_) status_ = status;
+    if (signal_ == 0 || ended < 0) return status_;
+    for (const pid_t orphan : children_of(getpid()))
+      if (signalled_.insert(orphan).second) kill(orphan, signal_);
+    return std::nullopt;
+  }
+
+ private:
+  pid_t process_;
+  std::optional<int> status_;
+  int signal_ = 0;
+  std::set<pid_t> signalled_;
+};
 
 class VariableLock {
  public:
@@ -130,25 +161,28 @@ std::expected<void, std::string> run_locked(Call& call, VariableLock& lock, cons
   action.sa_handler = catch_signal;
   sigaction(SIGINT, &action, nullptr);
   sigaction(SIGTERM, &action, nullptr);
-  const auto program = started(words, flags.shell);
-  if (!program) return std::unexpected("error executing protected function " + program.error());
+  prctl(PR_SET_CHILD_SUBREAPER, 1);
+  const auto process = started(words, flags.shell);
+  if (!process) return std::unexpected("error executing protected function " + process.error());
+  LockedProgram program(*process);
   std::string lost;
-  for (int status = 0;;) {
-    if (waitpid(*program, &status, WNOHANG) == *program) {
-      if (!lost.empty()) return std::unexpected("error renewing the lease: " + lost);
+  for (;;) {
+    if (const int signal = caught_signal; signal != 0) {
+      caught_signal = 0;
+      program.signal(signal);
+    }
+    if (const auto ended = program.poll()) {
+      const int status = *ended;
+      if (!lost.empty()) return std::unexpected("error renewing the lease: " + lost + "; the program was killed");
       if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
       return std::unexpected(fmt::format(
           "error executing protected function {} {}",
           WIFEXITED(status) ? "exit status" : "signal:", WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status)));
     }
-    if (const int signal = caught_signal; signal != 0) {
-      caught_signal = 0;
-      kill(*program, signal);
-    }
     if (lost.empty() && call.io().now() >= lock.renewal_time()) {
       if (const auto renewed = lock.renew(); !renewed) {
         lost = renewed.error();
-        kill_with_descendants(*program);
+        program.signal(SIGKILL);
       }
     }
     call.io().sleep(child_poll_interval);
