@@ -65,6 +65,7 @@ CHANGING = [
     (re.compile(r"^Problems\n(\[\w+\] .*\n( .*\n)*)+", re.MULTILINE), ""),  # an addition to `job status`
     (re.compile(r"^(Result\n.+\n|Recent Runs\n(.+\n)+\n(.+\n)+)", re.MULTILINE), ""),  # likewise
     (re.compile(r"^Author +=.*\n(Change +=.*\n)?", re.MULTILINE), ""),  # an addition to `job history`
+    (re.compile(r"(?<=403 \(Permission denied): this request needs [^)]+"), ""),  # an addition: the missing capability
     (re.compile(r"^==> View .* Web UI: .*\n", re.MULTILINE), ""),  # printed on terminals only
     (re.compile(r" +"), " "),
     (re.compile(r"\s+$", re.MULTILINE), ""),
