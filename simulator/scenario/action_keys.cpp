@@ -81,8 +81,8 @@ void describe(Keys<Reformat>& keys) {
 void describe(Keys<RemoveData>& keys) {
   keys.named("the \"remove_data\" action")
       .key("remove_data", &RemoveData::who,
-           "deletes the data directories of these agents and restarts them, immediately or after \"for\"; their tasks "
-           "keep running")
+           "deletes these agents' data directories and restarts them, immediately or after \"for\"; tasks outside "
+           "containers end within 15s")
       .required();
 }
 void describe(Keys<Backup>& keys) {
@@ -155,12 +155,12 @@ void describe(Keys<Leave>& keys) {
 }
 void describe(Keys<ForceLeave>& keys) {
   keys.named("the \"force_leave\" action")
-      .key("force_leave", &ForceLeave::who, "marks these servers as left, as \"nomad server force-leave\" does")
+      .key("force_leave", &ForceLeave::who, "runs \"nomad server force-leave\" for these stopped servers")
       .required();
 }
 void describe(Keys<Join>& keys) {
   keys.named("the \"join\" action")
-      .key("join", &Join::who, "starts these spares, or servers that have left")
+      .key("join", &Join::who, "starts \"spares\", or named agents that have left")
       .required();
 }
 void describe(Keys<Partition>& keys) {
@@ -172,7 +172,7 @@ void describe(Keys<Partition>& keys) {
 }
 void describe(Keys<Heal>& keys) {
   keys.named("the \"heal\" action")
-      .key("heal", &Heal::what, "\"network\" heals all partitions and flaky links")
+      .key("heal", &Heal::what, "\"network\" ends every \"partition\", \"flaky\" and \"loss\"")
       .required()
       .check(check_heal);
 }
@@ -203,7 +203,7 @@ void describe(Keys<ClockChange>& keys) {
 }
 void describe(Keys<DiskFull>& keys) {
   keys.named("the \"disk_full\" action")
-      .key("disk_full", &DiskFull::who, "fills the disks of these machines so that writes fail")
+      .key("disk_full", &DiskFull::who, "fills these machines' disks so that files cannot grow")
       .required();
 }
 void describe(Keys<DiskReadOnly>& keys) {
@@ -213,12 +213,12 @@ void describe(Keys<DiskReadOnly>& keys) {
 }
 void describe(Keys<DiskHang>& keys) {
   keys.named("the \"disk_hang\" action")
-      .key("disk_hang", &DiskHang::who, "freezes the disks of these machines, so that no write of their agents returns")
+      .key("disk_hang", &DiskHang::who, "freezes these machines' disks, so that writes of agent state hang")
       .required();
 }
 void describe(Keys<NoDescriptors>& keys) {
   keys.named("the \"no_descriptors\" action")
-      .key("no_descriptors", &NoDescriptors::who, "these agents can open neither files nor sockets")
+      .key("no_descriptors", &NoDescriptors::who, "these agents cannot write files or open RPC connections")
       .required();
 }
 void describe(Keys<ForgetConnections>& keys) {
@@ -243,7 +243,7 @@ void describe(Keys<DiskCorrupt>& keys) {
   keys.named("the \"disk_corrupt\" action")
       .key("disk_corrupt", &DiskCorrupt::who, "flips bits on the disks of these machines")
       .required()
-      .key("sectors", &DiskCorrupt::sectors, "number of sectors to corrupt");
+      .key("sectors", &DiskCorrupt::sectors, "number of bits to flip");
 }
 void describe(Keys<DiskTorn>& keys) {
   keys.named("the \"disk_torn\" action")

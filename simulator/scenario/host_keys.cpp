@@ -108,10 +108,10 @@ void describe(Keys<MachinePlan>& keys) {
 
 void describe(Keys<TaskPlan>& keys) {
   keys.named("the life of a task")
-      .key("runs", &TaskPlan::runs, "how long the task runs before it exits (default: until it is stopped)")
+      .key("runs", &TaskPlan::runs, "how long the task runs (default: until it is stopped)")
       .key("exit_code", &TaskPlan::exit_code, "the task's exit code")
-      .key("exits", &TaskPlan::exits, "exit codes of successive runs, for a crash loop; the last code repeats")
-      .key("fails", &TaskPlan::fails, "fraction of exits that have code 1 instead")
+      .key("exits", &TaskPlan::exits, "exit codes of successive runs in one allocation; the last code repeats")
+      .key("fails", &TaskPlan::fails, "fraction of exits after \"runs\" that have code 1")
       .key("fetches_in", &TaskPlan::fetches_in, "extra time to download each artifact")
       .key("fails_to_fetch", &TaskPlan::fails_to_fetch, "fraction of artifact downloads that fail")
       .key("writes_in", &TaskPlan::writes_in, "extra time to write each template")
@@ -127,9 +127,9 @@ void describe(Keys<TaskPlan>& keys) {
       .key("never_healthy", &TaskPlan::never_healthy, "the task's checks never pass")
       .key("turns_unhealthy", &TaskPlan::turns_unhealthy,
            "fraction of runs in which the task's service checks start to fail")
-      .key("unhealthy_after", &TaskPlan::unhealthy_after, "time from the task's start until its checks fail")
+      .key("unhealthy_after", &TaskPlan::unhealthy_after, "the task's age when \"turns_unhealthy\" applies")
       .key("memory_mb", &TaskPlan::memory_mb, optional_amount_shape,
-           "memory use in MB; an isolated task over its limit is OOM-killed after \"runs\" or immediately")
+           "memory use in MB; an isolated task over its limit is OOM-killed after \"runs\" or 100ms")
       .key("cpu_percent", &TaskPlan::cpu_percent, "CPU use as a percentage of one core")
       .key("prints", &TaskPlan::prints, "a line that the task logs when it starts")
       .key("prints_every", &TaskPlan::prints_every, "interval at which the task repeats the \"prints\" line")

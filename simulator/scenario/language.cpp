@@ -32,8 +32,8 @@ void describe(Keys<NodeGroup>& keys) {
   keys.named("the group of nodes")
       .key("count", &NodeGroup::count, "number of nodes")
       .key("name", &NodeGroup::names,
-           "the node's name, or a list with one name for each node (default: server-N or client-N); with a count above "
-           "1, a number replaces \"*\", or else \"-N\" is inserted before the first dot")
+           "the node's name, or a list with one name for each node (default: server-N or client-N); a number replaces "
+           "\"*\"; otherwise, with a count above 1, \"-N\" is inserted before the first dot")
       .key(
           "region", &NodeGroup::region,
           "overrides the cluster's region; each region has its own leader and scheduler, and all share one gossip pool")
@@ -71,10 +71,8 @@ void describe(Keys<DnsPlan>& keys) {
 
 void describe(Keys<ClusterPlan>& keys) {
   keys.named("the cluster")
-      .key("servers", &ClusterPlan::servers,
-           "the servers: a count, a range for each seed to choose from, or a list of groups")
-      .key("clients", &ClusterPlan::clients,
-           "the clients, in the same form as \"servers\"; names start at server-1 and client-1 in the first group")
+      .key("servers", &ClusterPlan::servers, "the servers; a range gives a random count")
+      .key("clients", &ClusterPlan::clients, "the clients, in the same form as \"servers\"")
       .key("shape", &ClusterPlan::shape,
            "separate (default); combined: each server's agent is also one of the first clients, and has both names; "
            "single: only the first server and client exist, as one agent")
@@ -121,7 +119,7 @@ void link_keys(Keys<T>& keys, LinkPlan Outer::* link) {
       .key("loss", link, &LinkPlan::loss, "packet loss rate; connections retransmit with backoff and eventually break")
       .key("duplication", link, &LinkPlan::duplication, "fraction of datagrams that are duplicated")
       .key("reordering", link, &LinkPlan::reordering, "fraction of datagrams that are reordered")
-      .key("reorder_by", link, &LinkPlan::reorder_by, "delay of a reordered datagram")
+      .key("reorder_by", link, &LinkPlan::reorder_by, "maximum reordering delay")
       .key("bandwidth", link, &LinkPlan::bandwidth, "bandwidth in each direction; excess traffic is queued")
       .key("mtu", link, &LinkPlan::mtu, "maximum packet size in bytes; larger datagrams are fragmented");
 }
@@ -134,7 +132,7 @@ void describe(Keys<LinkPlan>& keys) {
       .key("loss", &LinkPlan::loss, "packet loss rate; connections retransmit with backoff and eventually break")
       .key("duplication", &LinkPlan::duplication, "fraction of datagrams that are duplicated")
       .key("reordering", &LinkPlan::reordering, "fraction of datagrams that are reordered")
-      .key("reorder_by", &LinkPlan::reorder_by, "delay of a reordered datagram")
+      .key("reorder_by", &LinkPlan::reorder_by, "maximum reordering delay")
       .key("bandwidth", &LinkPlan::bandwidth, "bandwidth in each direction; excess traffic is queued")
       .key("mtu", &LinkPlan::mtu, "maximum packet size in bytes; larger datagrams are fragmented")
       .check(check_link);
@@ -171,7 +169,7 @@ void describe(Keys<DiskPlan>& keys) {
       .key("sync", &DiskPlan::sync, "additional time that a sync takes")
       .key("slow", &DiskPlan::slow, "fraction of syncs that are slow")
       .key("slow_by", &DiskPlan::slow_by, "maximum duration of a slow sync")
-      .key("hang", &DiskPlan::hang, "probability that the disk hangs before a batch of writes")
+      .key("hang", &DiskPlan::hang, "probability that a batch of writes or a read hangs")
       .key("hang_for", &DiskPlan::hang_for, "duration of a disk hang")
       .key("capacity", &DiskPlan::capacity, "size of each disk")
       .key("write_errors", &DiskPlan::write_errors, "fraction of writes that fail")
@@ -191,9 +189,9 @@ void describe(Keys<ClockPlan>& keys) {
 
 void describe(Keys<HostPlan>& keys) {
   keys.named("the hosts")
-      .key("slow", &HostPlan::slow, "fraction of machines that are slow for the whole run")
+      .key("slow", &HostPlan::slow, "probability that a machine is slow throughout")
       .key("slow_by", &HostPlan::slow_by, "delay added to every operation on a slow machine")
-      .key("compute", &HostPlan::compute, "duration of a long computation, such as an evaluation or a snapshot")
+      .key("compute", &HostPlan::compute, "duration of a long computation, such as an evaluation")
       .key("step", &HostPlan::step, "duration of one computation step of an API request or a template");
 }
 
@@ -210,7 +208,7 @@ void describe(Keys<Entry>& keys) {
       .key("times", &Entry::times,
            "number of times to run the action; with an \"at\" range, each one happens at a random time in the range")
       .key("chance", &Entry::chance, "probability that a run includes this entry")
-      .key("for", &Entry::lasts, "time until the action is undone by a restart, resume or heal")
+      .key("for", &Entry::lasts, "time until the action is undone")
       .place(&Entry::place)
       .one_of_kinds("action", &Entry::action)
       .rule("anyOf", json::array{requires_keys({"at"}), requires_keys({"every"}), requires_keys({"after"})})
@@ -224,7 +222,7 @@ void describe(Keys<Nemesis>& keys) {
       .key("odds", &Nemesis::odds, "fraction of \"when\" events that trigger the fault")
       .key("delay", &Nemesis::delay, "delay between the \"when\" event and the fault")
       .key("budget", &Nemesis::budget, "maximum number of faults")
-      .key("at_once", &Nemesis::at_once, "maximum number of concurrent faults")
+      .key("at_once", &Nemesis::at_once, "maximum concurrent faults; needs \"for\"")
       .key("keep_quorum", &Nemesis::keep_quorum,
            "skips a fault that stops servers if the quorum can spare none (default: true)")
       .key("from", &Nemesis::from, "when the nemesis starts")
@@ -256,7 +254,7 @@ void describe(Keys<ApiPlan>& keys) {
   keys.named("the API users")
       .key("users", &ApiPlan::users, "number of users who send requests at the same time")
       .key("steps", &ApiPlan::steps, "maximum number of steps of all users together")
-      .key("pause", &ApiPlan::pause, "maximum time between a user's steps; most steps follow at once")
+      .key("pause", &ApiPlan::pause, "approximate maximum time between steps; most follow at once")
       .key("from", &ApiPlan::from, "when the users start")
       .key("features", &ApiPlan::features, "the parts of the API to use; by default, each run draws some")
       .check(check_api_users);
@@ -336,7 +334,7 @@ void describe(Keys<Eventually>& keys) {
       .key("within", &Eventually::within, "time limit for the condition")
       .required()
       .key("from", &Eventually::from, "when the time limit starts")
-      .key("after", &Eventually::after, "starts the time limit each time this event occurs");
+      .key("after", &Eventually::after, "this event starts the time limit, unless it is running");
 }
 void describe(Keys<CountOf>& keys) {
   keys.named("the \"count_of\" expectation")
@@ -398,7 +396,7 @@ void describe(Keys<Scenario>& keys) {
       .key("sites", &Scenario::sites, "HTTP responses of identity providers and cloud services, by URL or pattern")
       .key("consul_keys", &Scenario::consul_keys, fields_shape, "initial contents of the Consul KV store")
       .key("vault_secrets", &Scenario::vault_secrets, fields_by_path_shape,
-           "the fields of Vault's secrets, by path; other paths of the same mount do not exist")
+           "the fields of Vault's secrets, by path; other paths of a KV mount do not exist")
       .key("vault_kv_versions", &Scenario::vault_kv_versions,
            "KV version of the mounts in vault_secrets: 1 or 2 (default: 2); use 1 for other secrets engines")
       .key("namespaces", &Scenario::namespaces, "namespaces to create in each region before the first \"run\"")
@@ -415,12 +413,12 @@ void describe(Keys<Scenario>& keys) {
       .key("uptime", &Scenario::uptime,
            "users who write, run jobs and download files, and expect that to work in time while one machine is broken")
       .key("swarm", &Scenario::swarm, "settings that vary with the seed")
-      .key("until", &Scenario::until, "when all faults end")
+      .key("until", &Scenario::until, "when injected faults end")
       .key("settle", &Scenario::settle, "time for recovery after `until` and a workload's `rest`")
       .key("liveness", &Scenario::liveness,
            "heals only a randomly chosen part of the cluster at the end; the other faults are permanent")
       .key("converges", &Scenario::converges,
-           "if false, the final check requires only that there is a leader and that the expectations are met")
+           "if false, the cluster need not converge at the end, but it still needs a leader")
       .key("expect", &Scenario::expect, "expectations that the run must meet")
       .key("require", &Scenario::require,
            "coverage points that some run must reach before `until`; otherwise the campaign is reported as unproven")

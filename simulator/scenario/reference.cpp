@@ -65,7 +65,7 @@ std::string language_reference() {
   for (const QuantityPhrase& phrase : quantity_phrases())
     out += fmt::format("| `{}{}{}{}` | {} |\n", phrase.subject, phrase.named ? " NAME" : "",
                        phrase.verb.empty() ? "" : " ", phrase.verb, phrase.about);
-  out += "| `count of HAPPENING` | number of times the event has occurred so far |\n";
+  out += "| `count of HAPPENING` | occurrences since checking or the time limit began |\n";
   out += "\n**coverage points** for `require`\n\n";
   for (const std::string_view point : coverage::points) out += fmt::format("- {}\n", point);
   return out;
