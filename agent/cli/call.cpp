@@ -34,11 +34,12 @@ Call::Call(const Command& command, std::span<const std::string> given, Streams& 
   read_environment();
   auto& options = api_.options();
   asked_
-      .add("address", options.address, "Address of the agent. Overrides NOMAD_ADDR. Default http://127.0.0.1:4646.",
-           "url")
+      .add("address", options.address,
+           "Address of the agent. Overrides NOMAD_ADDR and the named connection. Default http://127.0.0.1:4646.", "url")
       .add("region", options.region,
-           "Region to forward the request to. Overrides NOMAD_REGION. Defaults to the agent's region.", "name")
-      .add("namespace", options.name_space, "Namespace to use. Overrides NOMAD_NAMESPACE. Default \"default\".", "name")
+           "Region to use. Overrides NOMAD_REGION and the named connection. Defaults to the agent's region.", "name")
+      .add("namespace", options.name_space, "Namespace to use. Overrides NOMAD_NAMESPACE and the named connection.",
+           "name")
       .add("token", options.token, "Secret ID of the ACL token. Overrides NOMAD_TOKEN.", "secret")
       .add("ca-cert", options.tls.ca_file,
            "CA certificate file for verifying the agent's certificate. Overrides NOMAD_CACERT.", "file")

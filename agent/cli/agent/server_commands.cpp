@@ -177,7 +177,7 @@ int monitor_logs(Call& call) {
   std::string level, node, server;
   bool json = false, location = false;
   call.flags.add("log-level", level, "Minimum log level: TRACE, DEBUG, INFO, WARN or ERROR.");
-  call.flags.add("node-id", node, "Show the log of this client.");
+  call.flags.add("node-id", node, "Show the log of the client with this full ID.");
   call.flags.add("server-id", server, "Show the log of this server. Use \"leader\" for the current leader.");
   call.flags.add("json", json, "Print log lines as JSON.");
   call.flags.add("log-include-location", location, "Has no effect.");

@@ -244,8 +244,8 @@ constexpr Command operator_commands[] = {
     {.name = "operator raft state",
      .arguments = "[options] <path>",
      .synopsis = "Print the state in a data directory as JSON",
-     .help = "Rebuilds a server's state from its snapshot and Raft log, and prints it. The agent must be\n"
-             "stopped. Reads only this program's write-ahead log and snapshot formats.",
+     .help = "Rebuilds a server's state from its snapshot and Raft log, and prints its main tables. The agent\n"
+             "must be stopped. Reads only this program's write-ahead log and snapshot formats.",
      .run = raft_state,
      .asks = false},
     {.name = "operator raft transfer-leadership",
@@ -267,7 +267,7 @@ constexpr Command operator_commands[] = {
      .help =
          "Shows which allocations should move to restore spread and affinities, and why others stay (not in Nomad).\n"
          "Without arguments, it covers all service jobs of the namespace. With -apply, the servers make the moves\n"
-         "at the pace of each group's migrate block. Allocations with data never move.\n\n"
+         "at the pace of each group's migrate block. Groups with volumes or sticky disks never move.\n\n"
          "Exits with 2 if -apply could not complete every move.",
      .run = operator_rebalance,
      .examples = "nomad operator rebalance -namespace='*'\nnomad operator rebalance -apply web"},
@@ -333,7 +333,7 @@ constexpr Command operator_commands[] = {
     {.name = "operator snapshot state",
      .arguments = "[options] <file>",
      .synopsis = "Print the state in a snapshot file as JSON",
-     .help = "Prints the state in a snapshot file as JSON. Needs no agent.",
+     .help = "Prints the main tables of a snapshot file as JSON. Needs no agent.",
      .run = snapshot_state,
      .asks = false},
 };

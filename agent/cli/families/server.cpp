@@ -22,7 +22,7 @@ constexpr Command server_commands[] = {
      .arguments = "[options] <address> [<address>...]",
      .synopsis = "Join this server to other servers",
      .help = "Joins the server to the gossip pool of the servers at the given addresses. Succeeds if at least\n"
-             "one address is reachable.",
+             "one server is joined.",
      .run = server_join,
      .aliases = "server-join"},
     {.name = "server members",

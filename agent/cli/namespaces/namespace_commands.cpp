@@ -96,7 +96,7 @@ int namespace_apply(Call& call) {
   std::optional<std::string> description;
   std::optional<std::string> quota;
   bool json = false;
-  call.flags.add("description", description, "Description of the namespace.", "text");
+  call.flags.add("description", description, "Description of the namespace. Ignored with a file.", "text");
   call.flags.add("quota", quota, "Quota to attach to the namespace (Nomad Enterprise).", "name");
   call.flags.add("json", json, "Parse the file as HTTP API JSON instead of HCL.");
   if (!call.parse_one("<input>")) return call.exit();

@@ -26,7 +26,7 @@ std::string format_values(const Json& values) {
 int node_config(Call& call) {
   bool lists = false, updates = false;
   call.flags.add("servers", lists, "List the servers that the client connects to.")
-      .add("update-servers", updates, "Replace the client's server list with the arguments until the agent restarts.");
+      .add("update-servers", updates, "Replace the client's server list until a server answers a heartbeat.");
   if (!call.parse()) return call.exit();
   if (!lists && !updates) return call.usage("The '-servers' or '-update-servers' flag(s) must be set");
   if (updates) {

@@ -47,7 +47,7 @@ int autopilot_set_config(Call& call) {
                  "Maximum number of log entries that a healthy server may lag behind the leader.");
   call.flags.add("min-quorum", quorum, "Minimum number of voters to keep when removing dead servers.");
   call.flags.add("server-stabilization-time", stabilization,
-                 "How long a new server must be healthy before it is promoted to a voter.", "duration");
+                 "How long a new server must be healthy to become a voter. The third voter does not wait.", "duration");
   call.flags.add("enable-redundancy-zones", zones, "Stored for compatibility; has no effect.");
   call.flags.add("disable-upgrade-migration", no_migration, "Stored for compatibility; has no effect.");
   call.flags.add("enable-custom-upgrades", upgrades, "Stored for compatibility; has no effect.");

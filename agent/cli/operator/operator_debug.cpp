@@ -43,7 +43,7 @@ struct DebugFlags {
         .add("max-nodes", max_nodes, "Maximum number of clients to collect from, or 0 for no limit. Default 10.")
         .add("node-class", node_class, "Collect only from clients of this node class.", "class")
         .add("node-id", nodes, "Comma-separated node IDs or prefixes to collect from. Default \"all\".", "nodes")
-        .add("server-id", servers, "Comma-separated server names to collect from, or \"leader\". Default \"all\".",
+        .add("server-id", servers, "Comma-separated server names or prefixes, or \"leader\". Default \"all\".",
              "servers")
         .add("stale", stale, "Allow stale responses from any server, even if there is no leader.")
         .add("output", output, "Write the files to a new subdirectory of this directory instead of an archive.", "dir")

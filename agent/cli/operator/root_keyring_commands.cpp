@@ -61,7 +61,7 @@ int operator_root_keyring_rotate(Call& call) {
   call.flags.add("now", now, "Activate the new key immediately.");
   call.flags.add(
       "prepublish", prepublish,
-      "Publish the public key now and activate the key after this duration, so that verifiers can fetch it first.");
+      "Publish the public key now, so that verifiers can fetch it. Wait at least this long before activating the key.");
   call.flags.add("verbose", verbose, "Show full IDs.");
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
@@ -84,7 +84,7 @@ int node_intro_create(Call& call) {
   core::Duration ttl{};
   std::string name;
   std::string pool;
-  call.flags.add("ttl", ttl, "Lifetime of the token. Defaults to the servers' setting, which is 5m unless configured.");
+  call.flags.add("ttl", ttl, "Lifetime of the token. The servers set the default (5m) and limit (30m).");
   call.flags.add("node-name", name, "Restrict the token to the node with this name. By default any name is allowed.",
                  "name");
   call.flags.add("node-pool", pool, "The node pool of the client. Default \"default\".", "pool");

@@ -63,13 +63,14 @@ int scheduler_set_config(Call& call) {
        "Allow system jobs to preempt lower-priority allocations."}};
   std::optional<std::int64_t> check_index, node_limit;
   std::optional<std::string> algorithm;
-  call.flags.add("check-index", check_index, "Update the configuration only if its modify index matches this value.");
+  call.flags.add("check-index", check_index, "Update only if the modify index matches this value. 0 skips the check.");
   call.flags.add("scheduler-algorithm", algorithm,
                  "Scheduler algorithm: binpack fills nodes, spread distributes allocations evenly.", "algorithm");
   for (Switch& one : switches) call.flags.add(one.flag, one.said, one.help);
   for (Switch& one : preemption) call.flags.add(one.flag, one.said, one.help);
-  call.flags.add("node-limit-for-feasibility-checks", node_limit,
-                 "Number of nodes to score for a job with affinities or spreads. 0 means 100.");
+  call.flags.add(
+      "node-limit-for-feasibility-checks", node_limit,
+      "Number of nodes to score for a group with affinities or spreads, unless its count is higher. 0 means 100.");
   if (!call.parse()) return call.exit();
   if (!call.args.empty()) return call.usage("This command takes no arguments");
   auto answer = call.api().get(scheduler_path);

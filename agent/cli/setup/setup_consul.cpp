@@ -138,7 +138,7 @@ int setup_consul(Call& call) {
   call.flags
       .add("jwks-url", jwks_url, "URL from which Consul fetches the public keys (JWKS) of the Nomad servers.", "url")
       .add("jwks-ca-file", ca_file, "CA certificate file for an HTTPS -jwks-url.", "file")
-      .add("destroy", destroy, "Delete the objects that this command created.")
+      .add("destroy", destroy, "Delete these objects, whoever created them.")
       .add("y", yes, "Skip the confirmation prompt.");
   if (!call.parse_flags_only()) return call.exit();
   const auto ca = ca_file.empty() ? std::string() : read_text_input(call.io(), ca_file);

@@ -185,7 +185,7 @@ int setup_vault(Call& call) {
            "url")
       .add("jwks-ca-file", flags.ca_file, "CA certificate file for an HTTPS -jwks-url.", "file")
       .add("kv-path", flags.kv_path, "Mount path of the KV version 2 secrets engine. Default \"secret\".", "path")
-      .add("destroy", flags.destroy, "Delete the objects that this command created.")
+      .add("destroy", flags.destroy, "Delete these objects, whoever created them.")
       .add("y", flags.yes, "Skip the confirmation prompt.")
       .add("check", flags.check, "Change nothing; list the jobs and nodes that cannot use workload identities.")
       .add("verbose", flags.verbose, "With -check, show full IDs.");

@@ -68,14 +68,17 @@ int tls_ca_create(Call& call) {
   call.flags
       .add("additional-domain", more_domains, "Additional domain to permit with -name-constraint. Can be repeated.",
            "domain")
-      .add("common-name", wanted.common_name, "Common name of the CA. Default \"Nomad Agent CA\".", "name")
+      .add("common-name", wanted.common_name,
+           "Common name, before the serial number. Default \"Nomad Agent CA\". A custom subject needs this flag, "
+           "-country, -organization and -organizational-unit.",
+           "name")
       .add("country", country, "Country of the CA.", "code")
       .add("days", wanted.days, "Number of days that the CA is valid. Default 1825.")
       .add("domain", domain, "Domain of the cluster. A custom domain requires -name-constraint. Default \"nomad\".",
            "domain")
       .add("locality", locality, "Locality of the CA.", "name")
       .add("name-constraint", constrained,
-           "Restrict the CA to names in -domain, -additional-domain, \"nomad\" and \"localhost\".")
+           "Restrict the CA to names in a custom -domain (required), -additional-domain, \"nomad\" and \"localhost\".")
       .add("organization", organization, "Organization of the CA.", "name")
       .add("organizational-unit", unit, "Organizational unit of the CA.", "name")
       .add("postal-code", postal_code, "Postal code of the CA.", "code")

@@ -95,8 +95,8 @@ int volume_status(Call& call) {
   std::string node;
   std::string pool;
   flags.add_to(call, "Show only volumes of this type: host or csi.");
-  call.flags.add("node", node, "List only the host volumes of this node.", "id");
-  call.flags.add("node-pool", pool, "List only the host volumes of this node pool.", "name");
+  call.flags.add("node", node, "Limit the host volumes to the node with this full ID.", "id");
+  call.flags.add("node-pool", pool, "Limit the host volumes to this node pool.", "name");
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1) return call.usage("This command takes either no arguments or one: <id>");
   if (!flags.type.empty() && flags.type != "host" && flags.type != "csi")
