@@ -68,7 +68,7 @@ std::string path_of(Value Block::* member) {
 const std::vector<FlagKey>& flag_keys() {
   static const std::vector<FlagKey> keys{
       {"bind", path_of(&AgentConfig::bind_addr), Form::text, "addr",
-       "The address the agent binds all of its listeners to."},
+       "Default address for HTTP, RPC and gossip to listen on."},
       {"data-dir", path_of(&AgentConfig::data_dir), Form::text, "path",
        "Absolute path of the directory for the agent's state."},
       {"plugin-dir", path_of(&AgentConfig::plugin_dir), Form::text, "path",
@@ -78,7 +78,7 @@ const std::vector<FlagKey>& flag_keys() {
       {"region", path_of(&AgentConfig::region), Form::text, "region", "The region of the agent. Default \"global\"."},
       {"node", path_of(&AgentConfig::name), Form::text, "name", "The name of the agent. Default: the host's name."},
       {"log-level", path_of(&AgentConfig::log_level), Form::text, "level",
-       "Log level: TRACE, DEBUG, INFO, WARN, ERROR or OFF. Default INFO."},
+       "TRACE, DEBUG, INFO, WARN, ERROR or OFF. Default INFO (-dev: DEBUG)."},
       {"log-json", path_of(&AgentConfig::log_json), Form::boolean, "", "Write log lines as JSON."},
       {"log-include-location", path_of(&AgentConfig::log_include_location), Form::boolean, "",
        "Has no effect: log lines include the module name instead of the source location."},
@@ -92,13 +92,13 @@ const std::vector<FlagKey>& flag_keys() {
       {"rejoin", path_of(&ServerConfig::rejoin_after_leave), Form::boolean, "",
        "Rejoin the cluster at startup even if the server previously left it."},
       {"join", path_of(&ServerJoin::start_join), Form::repeated, "address",
-       "Address of a server to join at startup. Can be repeated. The agent exits if it cannot join any of them."},
+       "Another server to join at startup. Can be repeated. This server exits if it cannot join any of them."},
       {"retry-join", path_of(&ServerJoin::retry_join), Form::repeated, "address",
-       "Like -join, but retries until the join succeeds."},
+       "Like -join, but retries, and also works on clients."},
       {"retry-max", path_of(&ServerJoin::retry_max), Form::integer, "number",
        "Maximum number of -retry-join retries, or 0 for no limit."},
       {"retry-interval", path_of(&ServerJoin::retry_interval), Form::duration, "duration",
-       "Time between -retry-join attempts. Default 30s."},
+       "Time between -retry-join attempts. Default 30s (-dev: 1s)."},
       {"state-dir", path_of(&ClientConfig::state_dir), Form::text, "path", "Directory for client state."},
       {"alloc-dir", path_of(&ClientConfig::alloc_dir), Form::text, "path", "Directory for allocation data."},
       {"alloc-mounts-dir", path_of(&ClientConfig::alloc_mounts_dir), Form::text, "path",
@@ -139,7 +139,7 @@ const std::vector<FlagKey>& flag_keys() {
       {"consul-auto-advertise", path_of(&ConsulConfig::auto_advertise), Form::boolean, "",
        "Register the agent with Consul."},
       {"consul-checks-use-advertise", path_of(&ConsulConfig::checks_use_advertise), Form::boolean, "",
-       "Use the advertised addresses for Consul health checks."},
+       "Use the advertised addresses for the agent's Consul checks."},
       {"consul-server-auto-join", path_of(&ConsulConfig::server_auto_join), Form::boolean, "",
        "Join servers discovered through Consul."},
       {"consul-client-auto-join", path_of(&ConsulConfig::client_auto_join), Form::boolean, "",
@@ -157,9 +157,9 @@ const std::vector<FlagKey>& flag_keys() {
       {"consul-client-http-check-name", path_of(&ConsulConfig::client_http_check_name), Form::text, "name",
        "Name of the client HTTP check in Consul."},
       {"consul-server-failures-before-warning", path_of(&ConsulConfig::server_failures_before_warning), Form::integer,
-       "number", "Consecutive failures before the server check reports a warning."},
+       "number", "Consecutive failures before the server HTTP check reports a warning."},
       {"consul-server-failures-before-critical", path_of(&ConsulConfig::server_failures_before_critical), Form::integer,
-       "number", "Consecutive failures before the server check becomes critical."},
+       "number", "Consecutive failures before the server HTTP check becomes critical."},
       {"consul-client-failures-before-warning", path_of(&ConsulConfig::client_failures_before_warning), Form::integer,
        "number", "Consecutive failures before the client check reports a warning."},
       {"consul-client-failures-before-critical", path_of(&ConsulConfig::client_failures_before_critical), Form::integer,
@@ -260,7 +260,8 @@ Flags agent_flags(AgentFlags& into) {
       "Configuration file, or a directory of .hcl and .json files. Can be repeated; later files override earlier ones.",
       "path");
   flags.add("dev", into.dev,
-            "Run a combined server and client for development. Listens on loopback and persists no state.");
+            "Run a combined server and client for development. Listens on loopback and keeps no state without a data "
+            "directory.");
   flags.add("dev-connect", into.dev_connect,
             "Like -dev, but listen on all addresses, so that tasks in bridge networks can reach the host.");
   flags.add("dev-consul", into.dev_consul, "Same as -dev, which uses the local Consul agent if one is running.");
@@ -276,8 +277,8 @@ Flags agent_flags(AgentFlags& into) {
     };
   };
   flags.add("record-size", "MiB",
-            "Maximum size of the recording. Default 1024. The recording is split into segments, each an eighth of this "
-            "size, and the oldest segment is deleted when the limit is reached. Once a segment has been deleted, the "
+            "Maximum size of the recording. Default 1024. The recording is split into segments, and the oldest is "
+            "deleted when the limit is reached. Once a segment has been deleted, the "
             "recording cannot be replayed, but its state changes can still be inspected. The newest two segments are "
             "kept regardless of size.",
             number(into.record.most_mb, 1 << 20));

@@ -95,7 +95,7 @@ struct MethodFlags {
 int auth_method_create(Call& call) {
   MethodFlags flags;
   std::string name;
-  call.flags.add("name", name, "Name of the auth method, 1 to 128 characters.", "name");
+  call.flags.add("name", name, "Name, of up to 128 letters, digits and hyphens.", "name");
   flags.add_to(call);
   if (!call.parse_flags_only()) return call.exit();
   if (name.empty()) return call.fail("ACL auth method name must be specified using the -name flag");

@@ -18,8 +18,8 @@ struct RoleFlags {
   std::vector<std::string> policies;
 
   void add_to(Call& call) {
-    call.flags.add("name", name, "Name of the role, 1 to 128 characters.", "name");
-    call.flags.add("description", description, "Description of the role, up to 256 characters.", "text");
+    call.flags.add("name", name, "Name, of up to 128 letters, digits and hyphens.", "name");
+    call.flags.add("description", description, "Description of the role, up to 256 bytes.", "text");
     call.flags.add("policy", policies, "Policy to attach to the role. Can be repeated.", "name");
     call.formats();
   }

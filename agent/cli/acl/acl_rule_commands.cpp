@@ -15,7 +15,7 @@ struct RuleFlags {
   std::string description, selector, bind_type, bind_name;
 
   void add_to(Call& call) {
-    call.flags.add("description", description, "Description of the binding rule, up to 256 characters.", "text");
+    call.flags.add("description", description, "Description of the binding rule, up to 256 bytes.", "text");
     call.flags.add("selector", selector,
                    "Expression that selects users by their mapped claims, such as \"ops in list.groups\".",
                    "expression");

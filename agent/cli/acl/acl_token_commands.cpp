@@ -95,10 +95,10 @@ int acl_token_create(Call& call) {
   flags.add_to(call);
   call.flags.add("global", global, "Make the token valid in all regions.");
   call.flags.add("ttl", ttl_text, "Lifetime of the token, such as 30m or 8h. By default it never expires.", "duration");
-  call.flags.add(
-      "accessor", accessor,
-      "Accessor ID of a token to restore. The secret ID is read from the file argument (\"-\" for standard input).",
-      "id");
+  call.flags.add("accessor", accessor,
+                 "Accessor ID of a client token to restore. The secret ID is read from the file argument (\"-\" for "
+                 "standard input).",
+                 "id");
   call.formats();
   if (!call.parse()) return call.exit();
   const auto secret = read_secret(call, accessor);

@@ -194,7 +194,7 @@ int alloc_logs(Call& call) {
   call.flags.add("stderr", flags.err, "Show the task's stderr log.");
   call.flags.add("stdout", flags.out, "Show the task's stdout log. This is the default.");
   call.flags.add("verbose", flags.verbose, "Has no effect.");
-  call.flags.add("n", flags.lines, "Number of lines to show from the end. Default 10.");
+  call.flags.add("n", flags.lines, "Maximum number of lines from the end. Default 10 with -tail.");
   call.flags.add("c", flags.bytes, "Number of bytes to show from the end.");
   call.flags.add("task", flags.task, "Task to show logs for.");
   if (!call.parse()) return call.exit();

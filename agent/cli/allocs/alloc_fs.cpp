@@ -94,7 +94,7 @@ int alloc_fs(Call& call) {
   call.flags.add("f", flags.follow, "Follow the file as it grows.");
   call.flags.add("tail", flags.tail, "Show the end of the file only.");
   call.flags.add("verbose", flags.verbose, "Has no effect.");
-  call.flags.add("n", flags.lines, "Number of lines to show from the end. Default 10.");
+  call.flags.add("n", flags.lines, "Maximum number of lines from the end. Default 10 with -tail.");
   call.flags.add("c", flags.bytes, "Number of bytes to show from the end.");
   if (!call.parse()) return call.exit();
   if (call.args.empty()) return call.usage(flags.job ? "A job ID is required" : "An allocation ID is required");

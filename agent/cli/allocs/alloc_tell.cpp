@@ -52,7 +52,7 @@ int alloc_pause(Call& call) {
 int alloc_restart(Call& call) {
   bool all = false, verbose = false;
   std::string task;
-  call.flags.add("all-tasks", all, "Restart all tasks, including finished ones.");
+  call.flags.add("all-tasks", all, "Also restart finished tasks, except poststop tasks.");
   call.flags.add("task", task, "Task to restart.");
   call.flags.add("verbose", verbose, "Has no effect.");
   if (!call.parse()) return call.exit();

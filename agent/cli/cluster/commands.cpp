@@ -122,8 +122,8 @@ constexpr Command cluster_commands[] = {
      .arguments = options,
      .synopsis = "Create a secure cluster on this machine",
      .help = "Makes this machine the first server and client of a cluster with TLS, gossip encryption, ACLs, DNS,\n"
-             "metrics and backups. Starts the service, connects the CLI, and prints join tokens. It overwrites\n"
-             "nothing, and can be run again.",
+             "metrics and backups. Starts the service, connects the CLI, and prints join tokens. It can be run\n"
+             "again.",
      .run = init,
      .asks = false},
     {.name = "cluster join",

@@ -87,8 +87,8 @@ Machine::Machine(Call& call, bool sets_up) : call_(call) {
   if (!sets_up) return;
   call.flags
       .add("advertise", ip_,
-           "IP address at which other machines reach this one. Default: that of the route to the servers, or of the "
-           "default route.",
+           "IP address at which other machines reach this one. Default: the configured one, or one chosen from the "
+           "routing table.",
            "ip")
       .add("name", name_, "Name of this machine in the cluster. Default: the agent's `name`, or the host name.", "name")
       .add("no-start", no_start_, "Write the files, but do not start the service.");

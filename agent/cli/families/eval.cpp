@@ -14,8 +14,8 @@ constexpr Command eval_commands[] = {
     {.name = "eval delete",
      .arguments = "[options] [<evaluation>]",
      .synopsis = "Delete evaluations",
-     .help = "Deletes an evaluation, or all evaluations that match a filter. Use it to clear a backlog that the\n"
-             "servers cannot process. The eval broker must be paused first.",
+     .help = "Deletes an evaluation, or those that match a filter, to clear a backlog. Those whose allocations run\n"
+             "or can be rescheduled are kept, unless the job has ended. The eval broker must be paused first.",
      .run = eval_delete,
      .examples = "nomad eval delete -filter 'Status == \"pending\" and JobID == \"flood\"'"},
     {.name = "eval list",

@@ -51,8 +51,8 @@ constexpr Command general_commands[] = {
     {.name = "check",
      .arguments = options,
      .synopsis = "Check the health of an agent",
-     .help = "Checks the health of an agent for monitoring systems. Exits with 0 if the agent is healthy, 1 if\nits "
-             "health is unknown, and 2 if it is unhealthy.",
+     .help = "Checks the health of an agent for monitoring systems. Exits with 0 if the agent is healthy, and 2 if\n"
+             "it is unhealthy or cannot be queried.",
      .run = agent_check},
     family("config", "Work with agent configuration files"),
     {.name = "config validate",

@@ -166,7 +166,7 @@ constexpr Command job_commands[] = {
     {.name = "job status",
      .arguments = "[options] [<job>]",
      .synopsis = "List jobs or show the status of a job",
-     .help = "Without an argument, lists all jobs. With a job ID or ID prefix, shows the job, its groups, its\n"
+     .help = "Without an argument, lists jobs. With a job ID or ID prefix, shows the job, its groups, its\n"
              "deployment and its allocations.",
      .run = job_status},
     {.name = "job stop",

@@ -50,7 +50,7 @@ int delete_by_filter(Call& call, const std::string& filter, bool yes) {
 int eval_delete(Call& call) {
   std::string filter;
   bool yes = false;
-  call.flags.add("filter", filter, "Delete all evaluations that match this expression.")
+  call.flags.add("filter", filter, "Delete the evaluations that match, in all namespaces.")
       .add("yes", yes, "Skip the confirmation prompt for -filter.");
   if (!call.parse()) return call.exit();
   if (call.args.size() > 1)

@@ -109,7 +109,7 @@ int job_scale(Call& call) {
 
 int job_eval(Call& call) {
   bool force = false, detach = false, verbose = false;
-  call.flags.add("force-reschedule", force, "Reschedule failed allocations regardless of their reschedule policy.");
+  call.flags.add("force-reschedule", force, "Reschedule failed allocations even if their attempts are used up.");
   call.flags.add("detach", detach, "Return immediately instead of monitoring the evaluation.");
   call.flags.add("verbose", verbose, "Show full IDs.");
   if (!call.parse()) return call.exit();

@@ -200,7 +200,7 @@ int job_inspect(Call& call) {
   std::string wanted;
   bool hcl = false, with_variables = false;
   call.flags.add("hcl", hcl, "Print the job file that the job was registered with.")
-      .add("with-vars", with_variables, "With -hcl, also print the job's variable values.");
+      .add("with-vars", with_variables, "With -hcl, also print the submitted variables.");
   call.flags.add("version", wanted, "Show this version of the job.");
   call.formats();
   if (!call.parse()) return call.exit();

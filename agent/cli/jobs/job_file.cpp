@@ -191,7 +191,7 @@ void JobFileFlags::add_to(config::Flags& flags) {
 void JobFileFlags::add_to(config::Flags& flags, const Streams& io) {
   using Taken = std::expected<void, std::string>;
   flags.add("json", json, "Parse the file as HTTP API JSON instead of HCL.");
-  flags.add("hcl2-strict", strict, "Reject values for variables that the job file does not declare. Default true.");
+  flags.add("hcl2-strict", strict, "Reject -var and -var-file values for undeclared variables. Default true.");
   flags.add("vault-namespace", vault_namespace, "Has no effect.", "name");
   flags.add("consul-namespace", consul_namespace, "Has no effect.", "name");
   flags.add("var", "name=value", "Set a job file variable. Can be repeated.", [this](std::string_view given) -> Taken {

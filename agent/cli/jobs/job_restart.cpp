@@ -399,7 +399,7 @@ class Restart {
 
 int job_restart(Call& call) {
   RestartFlags flags;
-  call.flags.add("all-tasks", flags.all_tasks, "Restart all tasks, including finished ones.");
+  call.flags.add("all-tasks", flags.all_tasks, "Also restart finished tasks, except poststop tasks.");
   call.flags.add("batch-size", flags.batch_size,
                  "Number or percentage of allocations to restart at a time. Default 1.");
   call.flags.add("batch-wait", flags.batch_wait,
@@ -412,7 +412,7 @@ int job_restart(Call& call) {
                  "Stop the allocations and wait for replacements, instead of restarting in place.");
   call.flags.add("task", flags.tasks, "Restart only this task. Can be repeated.");
   call.flags.add("verbose", flags.verbose, "Show full IDs and more detail.");
-  call.flags.add("yes", flags.yes, "Answer yes to all questions.");
+  call.flags.add("yes", flags.yes, "Continue without asking.");
   if (!call.parse()) return call.exit();
   if (call.args.size() != 1) return call.usage("This command takes one argument: <job>");
   if (const auto wrong = parse_restart_flags(flags, call.io().terminal != nullptr); !wrong.empty())

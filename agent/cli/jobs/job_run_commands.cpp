@@ -76,7 +76,7 @@ int job_run(Call& call) {
       .add("detach", flags.detach, "Return immediately instead of monitoring the evaluation.")
       .add("output", flags.output, "Print the job as JSON without registering it.")
       .add("eval-priority", flags.eval_priority, "Priority of the resulting evaluation.")
-      .add("policy-override", flags.policy_override, "Override soft-mandatory Sentinel policies (Nomad Enterprise).")
+      .add("policy-override", flags.policy_override, "Has no effect.")
       .add("preserve-counts", flags.preserve_counts, "Keep the current counts of the job's groups.")
       .add("preserve-resources", flags.preserve_resources, "Keep the current resources of the job's tasks.")
       .add("wait", flags.wait,
@@ -126,8 +126,8 @@ int job_plan(Call& call) {
   std::string words;
   file.add_to(call.flags, call.io());
   call.flags.add("diff", diff, "Show how the job differs from the registered one. Default true.")
-      .add("policy-override", policy_override, "Override soft-mandatory Sentinel policies (Nomad Enterprise).")
-      .add("verbose", verbose, "Include unchanged fields in the diff.")
+      .add("policy-override", policy_override, "Has no effect.")
+      .add("verbose", verbose, "Show the fields of added and deleted groups and tasks.")
       .add("json-output", json, "Print the plan as JSON. (-json sets the input format.)")
       .add("t", words, "Format the plan with a Go template.", "template");
   const auto failed = [](int code) { return code == 0 ? 0 : plan_error; };
