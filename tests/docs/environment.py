@@ -39,7 +39,7 @@ SECTIONS = {
         "DOCKER_HOST": "Address of the Docker engine, unless the plugin sets `endpoint`",
         "DOCKER_CERT_PATH DOCKER_TLS_VERIFY": "Directory with `ca.pem`, `cert.pem` and `key.pem` for `DOCKER_HOST`. The engine's "
                                               "certificate is verified unless the second is empty",
-        "*_PROXY": "Proxy for requests to Consul, Vault and identity providers. Lower-case names work, too",
+        "*_PROXY": "Proxy for Consul, Vault, identity providers and the problem webhook. Also in lower case",
         "SSL_CERT_*": "Directories, and file, of the system's CA certificates",
         "GIT_SSH_COMMAND": "SSH command for repositories, if `client.artifact.set_environment_variables` passes it on",
         "ZONEINFO": "Directory of the time zone database, for periodic jobs",
