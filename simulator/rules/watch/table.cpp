@@ -108,7 +108,7 @@ constexpr RuleRow cluster_rows[] = {
     {"IMMUTABLE", "Committed entries never change.", Scope::region,
      rule_from<Immutable, &RuleSetup::servers, &RuleSetup::history>},
     {"DURABLE", "Acknowledged writes survive power loss.", Scope::region, rule_from<Durable, &RuleSetup::disks>},
-    {"PREFIX", "Only logged entries are committed, then applied, then compacted.", Scope::region, rule_from<Prefix>},
+    {"PREFIX", "Entries are logged, then committed, then applied or compacted.", Scope::region, rule_from<Prefix>},
     {"MONO", "Terms, votes and indexes never go back.", Scope::region, rule_from<Mono, &RuleSetup::servers>},
     {"STATEHASH", "Servers reach the same state.", Scope::region, rule_from<StateHash>},
     {"LEVEL", "Every server's release understands every log entry.", Scope::region,
@@ -137,8 +137,8 @@ constexpr RuleRow cluster_rows[] = {
     {"INPUT", "Invalid Raft messages change nothing."},
     // Gossip
     {"NOFALSE", "Gossip declares no healthy member dead.", Scope::cluster, rule_from<NoFalse, &RuleSetup::servers>},
-    {"LEFT", "Departed members stay `left`.", Scope::cluster, rule_from<Left, &RuleSetup::servers>},
-    {"RATE", "Message rates and memory are bounded.", Scope::cluster, rule_from<Rate, &RuleSetup::servers>},
+    {"LEFT", "Departed members stay `left` until they restart.", Scope::cluster, rule_from<Left, &RuleSetup::servers>},
+    {"RATE", "Message rates and queues are bounded.", Scope::cluster, rule_from<Rate, &RuleSetup::servers>},
     // Servers and nodes
     {"READABLE", "Each server can decrypt all its variables.", Scope::region, rule_from<Readable, &RuleSetup::servers>},
     {"EVALEND", "No evaluation stays blocked when there is capacity, or is pending at the end.", Scope::region,
@@ -193,7 +193,7 @@ constexpr RuleRow cluster_rows[] = {
      Scope::region,
      rule_from<ServingReports, &RuleSetup::cluster, &RuleSetup::known_serving, &RuleSetup::committed,
                &RuleSetup::coverage>},
-    {"TASKAPI", "Exactly the running tasks have API sockets.", Scope::region,
+    {"TASKAPI", "Running tasks have API sockets, and dead ones do not.", Scope::region,
      rule_from<TaskSockets, &RuleSetup::cluster, &RuleSetup::region>},
     {"MESH", "Tasks and proxies have their Consul tokens, sockets and bootstrap files.", Scope::region,
      rule_from<Mesh, &RuleSetup::region, &RuleSetup::coverage>},
@@ -218,7 +218,8 @@ constexpr RuleRow cluster_rows[] = {
     {"NETWORK", "Isolated networks are complete, and removed with their allocation."},
     {"TOKEN", "At the end, running tasks have valid Vault tokens."},
     // Reported by workloads and by the run
-    {"AUDIT", "With an enforced audit log, each write has a record that survives a power loss, and none has a token.",
+    {"AUDIT",
+     "With an enforced, unfiltered audit log, each successful write has a durable record. No record has a token.",
      Scope::region, [](RuleSetup& setup) { return make_audited(*setup.cluster); }},
     {"MEMBERS",
      "In a managed cluster, no spent token or revoked key gets in, and all other machines get valid certificates."},

@@ -89,8 +89,8 @@ int explore(const Invocation& invocation) {
       "explore [options]",
       "Check every event order of a few real Raft servers. By default, disk events run first, then messages,\noldest "
       "first. Anything else counts as a choice: a timer, a command, a crash, a start, a slow disk, or a\nlost, "
-      "duplicated or delayed message. All paths with at most --depth choices are tried, fewest choices\nfirst. ELECT, "
-      "LOGMATCH, COMPLETE, SMSAFE, QUORUM and MONO are checked after each event.");
+      "duplicated or delayed message. All paths within the limits below are tried, fewest choices\nfirst. "
+      "Raft's safety rules are checked after each event.");
   declare(options, asked);
   const auto others = options.parse(invocation.arguments);
   if (!others) return refuse("explore", others.error());

@@ -27,8 +27,8 @@ class HistorySearch {
     options.duration("--shrink-time", keep_.time, "T",
                      "time limit for minimising a failure; 0 disables it (default: 20s)");
     options.text("--save", keep_.folder, "DIR", "save each failing history as a replay file in DIR");
-    options.flag("--verbose", verbose_, "also print the servers' actions; with --seeds 1, even if nothing fails");
-    options.flag("--coverage", coverage_, "print how often each counted situation was reached");
+    options.flag("--verbose", verbose_, "print histories in full detail; with --seeds 1, even if nothing fails");
+    options.flag("--coverage", coverage_, "count the situations reached (api and raft only)");
     add_mutant_option(options, keep_.mutant);
   }
 

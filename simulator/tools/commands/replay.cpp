@@ -117,11 +117,11 @@ int replay(const Invocation& invocation) {
                   "FILE`.\nFor recordings, check that each agent behaves as recorded and that Raft's invariants "
                   "hold\nacross all recorded servers.");
   core::Duration until{};
-  options.duration("--until", until, "T", "stop at this virtual time (replay files only)");
+  options.duration("--until", until, "T", "stop at this virtual time (scenarios only)");
   options.optional_text("--trace", settings.trace_file, "FILE", screen,
-                        "write every event and effect as JSON lines to FILE or standard output (replay files only)");
-  options.text("--html", settings.page, "FILE", "write an HTML report of the run (replay files only)");
-  options.flag("--quiet", settings.quiet, "print only the verdict");
+                        "write every event and effect as JSON lines to FILE or standard output (scenarios only)");
+  options.text("--html", settings.page, "FILE", "write an HTML report of the run (scenarios only)");
+  options.flag("--quiet", settings.quiet, "omit the story of the run");
   const auto files = options.parse(invocation.arguments);
   if (!files) return refuse("replay", files.error());
   if (options.help_asked()) {

@@ -112,7 +112,7 @@ void declare(Options& options, RunSettings& settings, core::Duration& branch_at)
                  [&](const std::string& text) { return parse_seed(text, settings); });
   options.number("--seeds", settings.seeds, "N", "run a campaign of N seeds per scenario", 1, max_seeds);
   options.number("--jobs", settings.jobs, "N", "number of threads (default: 1)", 1, max_jobs);
-  options.duration("--time", settings.time, "T", "real-time limit for a campaign; without --seeds, run until the limit",
+  options.duration("--time", settings.time, "T", "real-time limit for a campaign; without --seeds, seeds are unlimited",
                    core::Duration{1});
   options.flag("--keep-going", settings.keep_going,
                "continue after a failure; failures with the same cause are reported once");
@@ -128,7 +128,7 @@ void declare(Options& options, RunSettings& settings, core::Duration& branch_at)
   options.text("--save", settings.folder, "DIR", "directory for replay files (default: the current directory)");
   options.optional_text("--trace", settings.trace_file, "FILE", screen,
                         "write every event and effect as JSON lines to FILE or standard output (single runs only)");
-  options.flag("--quiet", settings.quiet, "print only the verdict");
+  options.flag("--quiet", settings.quiet, "omit the story of a single run");
   options.number("--shard-seeds", settings.shard_seeds, "N",
                  "seeds per shard; each shard tracks its own coverage (default: 250 with --on, otherwise all)", 1,
                  max_seeds);

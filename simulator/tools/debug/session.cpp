@@ -84,7 +84,7 @@ std::optional<Session::Outcome> check(const Breakpoint& breakpoint) {
 std::string Session::help() {
   return "  step [N], s            step forward N events (1)\n  back [N], b            step back N events (1)\n  goto "
          "EVENT|TIME        go to an event or time: #1234, 1234 or 12.5s\n  run, r                 run to a "
-         "breakpoint, a violation or the end\n  nodes                  list the nodes\n  messages [N] [NODE]    show "
+         "breakpoint, a violation or the end\n  nodes                  list the nodes\n  messages [N [NODE]]    show "
          "the last N events (20)\n  print NODE [json]      show a node's state\n  print NODE TABLE [ID]  show a table: "
          "nodes, jobs, evals, allocs or deployments\n  diff NODE A [B]        compare a node's state at two events or "
          "times (B defaults to now)\n  why [EVENT]            show the chain of events that caused an event\n  "

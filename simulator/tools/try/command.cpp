@@ -21,10 +21,10 @@ constexpr const char* try_help = R"(Usage: nomad-sim try [options] JOB_FILE
 
 Derive a cluster that fits a job, and play a deployment, an update, a drain and a lost node. Report what stayed up and
 which setting of the job is to blame. No agent is contacted, and no task is executed.
-JOB_FILE is HCL or JSON; "-" reads standard input. The options and variables of `nomad job run` apply, such as -var,
+JOB_FILE is HCL or JSON; "-" reads standard input. Most options and variables of `nomad job run` apply, such as -var,
 -var-file, -namespace, -region and NOMAD_VAR_name.
 
-Exit codes: 0 everything stayed up, 1 something did not, 2 invalid job or command line, 4 the job could not be played.
+Exit codes: 0 everything stayed up, 1 something did not, 2 invalid job or command line, 4 the result is unproven.
 
 Options
 {})";

@@ -26,7 +26,7 @@ const SmallWorld jobs_world{
     .name = "jobs",
     .about =
         "Generate random jobs, operator commands and node events, run them against the server logic with\n"
-        "model clients, and check the rules of the manual. A failing history is minimised to a few\n"
+        "model clients, and check the job guarantees. A failing history is minimised to a few\n"
         "steps. The scenario key `workload` runs the same workloads on full agents, with faults.",
     .product = "allocations",
     .default_seeds = 1000,
