@@ -26,7 +26,7 @@ constexpr IdleSettings idle_rows[] = {
     {"a server always stores its data in the `server` subdirectory of the top-level `data_dir`", "server.data_dir"},
     {"the servers have no such limit",
      "server.deploy_query_rate_limit server.plan_apply_pipeline server.start_timeout"},
-    {"the event stream is always enabled and buffers the last 100 changes",
+    {"the event stream is always enabled and buffers up to 100 changes",
      "server.enable_event_broker=true server.event_buffer_size=100"},
     {"six versions of a job are kept, plus tagged versions", "server.job_tracked_versions=6"},
     {"fuzzy search is always on, and returns up to 100 matches in each context", "server.search"},
