@@ -52,6 +52,32 @@ class RightsTest(advisories.TestCase):
         self.assertEqual(self.ask(identity, "GET", "/v1/var/nomad/jobs/orphan").status, 200)
         self.assertEqual(self.server.read("/v1/job/orphan")["ParentID"], "")
 
+    def test_purging_needs_its_own_capability(self) -> None:
+        self.put("/v1/jobs", idle_job("kept"))
+        stops, purges = (self.token_with(name, f'namespace "default" {{ capabilities = ["{name}"] }}')
+                         for name in ("deregister-job", "purge-job"))
+        self.assertEqual(self.ask(stops, "DELETE", "/v1/job/kept?purge=true").status, 403)
+        self.assertEqual(self.ask(stops, "DELETE", "/v1/job/kept").status, 200)
+        self.assertTrue(self.server.read("/v1/job/kept")["Stop"])
+        self.assertEqual(self.ask(purges, "DELETE", "/v1/job/kept?purge=true").status, 200)
+        self.assertEqual(self.server.get("/v1/job/kept").status, 404)
+
+    def test_workload_has_its_attached_policy(self) -> None:
+        self.ok("job", "run", "-detach", "-", stdin=support.job("writer", task="identity {\nfile = true\n}"))
+        identity = (self.task_folder(self.server.running("writer")[0]) / "secrets/nomad_token").read_text()
+        write = ("PUT", "/v1/var/nomad/jobs/writer", {"Items": {"a": "b"}})
+        self.assertEqual(self.ask(identity, *write).status, 403)
+        rules = 'namespace "default" {\nvariables {\npath "nomad/jobs/*" { capabilities = ["write"] }\n}\n}'
+        for job in ("writer", "stranger"):
+            self.ok("acl", "policy", "apply", "-namespace", "default", "-job", job, f"for-{job}", "-", stdin=rules)
+        with self.subTest("a pattern lets it write its own variable"):
+            self.assertEqual(self.ask(identity, *write).status, 200)
+            self.assertEqual(self.ask(identity, "GET", write[1]).status, 200)
+            self.assertEqual(self.ask(identity, "DELETE", write[1]).status, 403)
+        with self.subTest("it reads only its own policy"):
+            self.assertEqual(re.findall(r"for-\w+", self.ok("acl", "policy", "self", "-token", identity)), ["for-writer"])
+            self.assertEqual(self.ask(identity, "GET", "/v1/acl/policy/for-stranger").status, 403)
+
     def test_pool_reader_sees_own_namespaces_only(self) -> None:
         self.put("/v1/node/pool/listed", {"Name": "listed"})
         for name, namespace in (("shop", "default"), ("payroll", "other")):

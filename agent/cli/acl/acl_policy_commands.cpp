@@ -87,8 +87,9 @@ int acl_policy_self(Call& call) {
   call.formats();
   if (!call.parse_flags_only()) return call.exit();
   const auto token = call.api().get("/v1/acl/token/self");
-  if (!token) return call.fail("Error fetching token: " + token.error().text);
-  if (text(*token, "Type") == "management") {
+  const bool is_workload = call.api().options().token.contains('.');
+  if (!token && !is_workload) return call.fail("Error fetching token: " + token.error().text);
+  if (token && text(*token, "Type") == "management") {
     call.output("This is a management token. No individual policies are assigned.");
     return 0;
   }

@@ -120,7 +120,7 @@ constexpr Command acl_commands[] = {
     {.name = "acl policy self",
      .arguments = options,
      .synopsis = "List the policies of the current token",
-     .help = "Lists the policies of the current ACL token.",
+     .help = "Lists the policies of the current ACL token or workload identity.",
      .run = acl_policy_self},
     family("acl role", "Manage ACL roles"),
     {.name = "acl role create",

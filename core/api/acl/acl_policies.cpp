@@ -10,6 +10,7 @@
 
 #include "core/acl/policy.hpp"
 #include "core/api/acl/acl_shapes.hpp"
+#include "core/api/acl/identity.hpp"
 #include "core/api/call.hpp"
 #include "core/api/jobs/spec.hpp"
 #include "core/api/routes.hpp"
@@ -43,6 +44,10 @@ std::string why_no_policy(const model::AclPolicy& policy) {
 std::optional<std::set<std::string>> own_policies(const Call& call) {
   if (call.identity.rights->is_management()) return std::nullopt;
   std::set<std::string> out;
+  if (call.identity.workload) {
+    const Holder task = holder_of_task(call.state(), *call.identity.workload);
+    for (const auto& policy : task.policies) out.insert(policy->name);
+  }
   if (call.identity.token == nullptr) return out;
   out.insert(call.identity.token->policies.begin(), call.identity.token->policies.end());
   for (const std::string& id : call.identity.token->roles)

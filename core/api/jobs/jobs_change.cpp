@@ -66,6 +66,7 @@ Outcome job_deregister(Call& call) {
     return failure(400, fmt::format("eval_priority must be a whole number between 1 and {}", max_priority));
   const auto purge = switch_of(call, "purge");
   if (!purge) return purge.error();
+  if (*purge && !call.may("purge-job", call.namespace_())) return denied_without("purge-job", call.namespace_());
   const auto no_shutdown_delay = switch_of(call, "no_shutdown_delay");
   if (!no_shutdown_delay) return no_shutdown_delay.error();
   const auto job = call.state().job(call.namespace_(), call.id);
