@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 import stat
 import subprocess
@@ -220,6 +221,21 @@ class FilesTest(advisories.TestCase):
         events = self.ended("as-bin")["TaskStates"]["main"]["Events"]
         self.assertNotIn("Started", [event["Type"] for event in events])
         self.assertIn('running as user "bin" is disallowed', str(events))
+
+    def test_denied_host_uids_cover_a_task_without_a_user(self) -> None:
+        client = self.agent("uids", advisories.ACL + f"""
+client {{
+  enabled   = true
+  node_pool = "uids"
+  servers   = ["127.0.0.1:{self.server.rpc}"]
+}}
+""")
+        config = Path(client.config)
+        config.write_text(config.read_text().replace("  config {\n", f'  config {{\ndenied_host_uids = "{os.geteuid()}"\n', 1))
+        client.start()
+        self.server.node_is("uids", "ready")
+        self.register("as-agent", task("main", "true"), pool="uids")
+        self.assertIn(f"running as uid {os.geteuid()} is disallowed", str(self.ended("as-agent")["TaskStates"]))
 
     def test_env_denylist(self) -> None:
         client = self.agent("variables", advisories.ACL + f"""

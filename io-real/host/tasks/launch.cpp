@@ -4,6 +4,7 @@
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -86,12 +87,23 @@ std::string own_passwd(const StartTask& start) {
   return "";
 }
 
+std::expected<void, LaunchError> check_ids(const StartTask& start, const TaskUser& ids) {
+  const std::string id = find_denied_id(ids, start.denied_uids, start.denied_gids);
+  if (id.empty()) return {};
+  return std::unexpected(LaunchError{"failed host user validation: running as " + id + " is disallowed", false});
+}
+
+TaskUser ids_of_the_agent() {
+  std::vector<gid_t> groups(static_cast<std::size_t>(std::max(0, ::getgroups(0, nullptr))));
+  if (::getgroups(static_cast<int>(groups.size()), groups.data()) < 0) groups.clear();
+  return {::geteuid(), ::getegid(), {groups.begin(), groups.end()}};
+}
+
 std::expected<void, LaunchError> set_user(const StartTask& start, const fs::path& task_dir, SupervisorSpec& spec) {
-  if (start.user.empty()) return {};
+  if (start.user.empty()) return check_ids(start, ids_of_the_agent());
   const auto user = find_user(start.user, own_passwd(start));
   if (!user) return refuse(user.error().text, may_pass(user.error().error));
-  if (const auto id = find_denied_id(user->ids, start.denied_uids, start.denied_gids); !id.empty())
-    return std::unexpected(LaunchError{"failed host user validation: running as " + id + " is disallowed", false});
+  if (auto allowed = check_ids(start, user->ids); !allowed) return allowed;
   if (!hand_over_secrets(task_dir, start.user, user->ids))
     return refuse(errno_text("chown " + (task_dir / "secrets").string(), errno), true);
   // No ACL entry is needed for an isolated task, which uses its own root, or for a non-root agent, which cannot switch
