@@ -30,6 +30,12 @@ class HistoryTest(support.TestCase):
             self.done(agent, "job", "dispatch", "-wait", f"-meta=code={code}", "dump", code=2 if code else 0)
         return list(reversed(agent.read("/v1/job/dump/runs")["Runs"]))
 
+    def test_a_repeated_dispatch_waits_for_the_same_result(self) -> None:
+        agent = self.dev_agent()
+        self.dispatch(agent)
+        for _ in range(2):
+            self.done(agent, "job", "dispatch", "-wait", "-idempotency-token=once", "-meta=code=1", "dump", code=2)
+
     def test_run_wait_exits_with_the_result(self) -> None:
         agent = self.dev_agent()
         stops = f"trap 'exit 0' TERM INT; NOMAD_ADDR={agent.address} {support.NOMAD} job stop -detach job4; sleep 60 & wait"

@@ -54,7 +54,9 @@ int job_dispatch(Call& call) {
   std::int64_t priority = 0;
   call.flags.add("detach", detach, "Return immediately instead of monitoring the evaluation.");
   call.flags.add("verbose", verbose, "Show full IDs.");
-  call.flags.add("wait", wait, "Wait for the dispatched job to finish. Exit as `job run -wait` does.");
+  call.flags.add(
+      "wait", wait,
+      "Wait for the dispatched job to finish. Exit as `job run -wait` does, or with 2 if it cannot be placed.");
   call.flags.add("meta", meta, "Metadata for the dispatched job, as KEY=VALUE. Can be repeated.");
   call.flags.add("idempotency-token", token,
                  "Token that prevents duplicates: a repeated dispatch with the same token returns the existing job.");
@@ -87,10 +89,16 @@ int job_dispatch(Call& call) {
   std::vector<Row> rows{{"Dispatched Job ID", text(*answer, "DispatchedJobID")}};
   if (!eval.empty()) rows.push_back({"Evaluation ID", call.style(verbose).id(eval)});
   call.output(format_pairs(rows));
-  if (detach || eval.empty()) return 0;
+  if (detach) return 0;
+  const std::string id = text(*answer, "DispatchedJobID");
+  if (eval.empty()) {  // the dispatch was a repetition, or the job is periodic and never ends
+    if (!wait) return 0;
+    const auto dispatched = call.api().get("/v1/job/" + url_escaped(id));
+    return dispatched && at(*dispatched, "Periodic").is_object() ? 0 : wait_for_job(call, id);
+  }
   call.output("");
   const int code = monitor_evaluation(call, eval, verbose);
-  return wait && code == 0 ? wait_for_job(call, text(*answer, "DispatchedJobID")) : code;
+  return wait && code == 0 ? wait_for_job(call, id) : code;
 }
 
 int job_periodic_force(Call& call) {
