@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/base/address.hpp"
+#include "core/client/node/node_networks.hpp"
 #include "core/model/host_ports.hpp"
 
 namespace core::client {
@@ -27,7 +28,7 @@ std::set<std::string> addresses_of(const world::HostFingerprinted& host) {
     for (const std::string& text : interface.addresses)
       if (const auto address = Address::parse(text.substr(0, text.find('/')), 0)) {
         out.insert(address->ip);
-        is_online |= !address->is_loopback() && !address->ip.starts_with("fe80:");
+        is_online |= !address->is_loopback() && !is_in_cidrs("169.254.0.0/16,fe80::/10", *address);
       }
   // A host whose network is not up yet may get its old address back.
   if (!is_online) out.clear();

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/client/servers/stranded.hpp"
 #include "tests/core/client/rig.hpp"
 
 namespace tests {
@@ -116,6 +117,15 @@ TEST_F(Reboot, NoTaskStartsUntilItsFolderIsRestored) {
   rig.crash();
   start_agent("second");
   EXPECT_EQ(seen<core::world::MakeAllocDir>().at(0).mode, FolderMode::restore);
+}
+
+TEST(AddressesAfterBoot, AreUnknownUntilOneIsRoutable) {
+  core::world::HostFingerprinted host;
+  host.interfaces = {{.device = "lo", .addresses = {"127.0.0.1/8", "::1/128"}},
+                     {.device = "eth0", .addresses = {"fe80::1/64", "169.254.3.4/16"}}};
+  EXPECT_TRUE(core::client::addresses_of(host).empty());
+  host.interfaces.back().addresses.emplace_back("10.0.0.7/24");
+  EXPECT_EQ(core::client::addresses_of(host).size(), 5U);
 }
 
 }  // namespace
