@@ -109,7 +109,11 @@ void add_vanished_devices(std::vector<model::NodeDeviceGroup>& groups, const mod
 void add_members(Replica& out, const Capture& capture, const std::string& rack_key) {
   out.cluster.region = capture.region;
   out.cluster.log_segment.bytes = segment_bytes;
-  out.cluster.config.said["Server"] = capture.server_settings;
+  boost::json::object settings = capture.server_settings;
+  // By default, a new leader of HashiCorp's Nomad waits this long for every node.
+  constexpr std::chrono::nanoseconds their_failover_ttl = std::chrono::minutes(5);
+  if (!capture.hashicorp_version.empty()) settings.emplace("FailoverHeartbeatTTL", their_failover_ttl.count());
+  out.cluster.config.said["Server"] = std::move(settings);
   out.cluster.servers.clear();
   std::map<std::string, int> uses;
   for (const CapturedServer& server : capture.servers) {

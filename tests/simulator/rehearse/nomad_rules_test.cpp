@@ -135,6 +135,15 @@ TEST_F(NomadDifferences, AnOlderReleaseOverlooksAGroupThatStopsItself) {
   expect_doubt("may not replace web.g");
 }
 
+TEST_F(NomadDifferences, ANodeLostWithTheLeaderIsNoticedAfterFiveMinutes) {
+  trial_.cluster.replace(trial_.cluster.find("servers: 1"), 10, "servers: 3");
+  run({});
+  trial_.killed = {"leader + client-1", "leader,client-1"};
+  ASSERT_NO_FATAL_FAILURE(rehearse());
+  EXPECT_EQ(verdict_of(own_, "recovered"), "HELD") << printed(own_);
+  EXPECT_NE(verdict_of(nomad_, "recovered"), "HELD") << printed(nomad_);
+}
+
 TEST_F(NomadDifferences, TemplatesFailWithoutServers) {
   run({.task = "template {\ndata = \"{{ nomadService \\\"db\\\" }}\"\ndestination = \"local/db\"\n}"});
   trial_.killed = {"server-1", "leader"};
