@@ -275,6 +275,13 @@ TEST_F(SearchProgram, ATraceOnTheScreenIsNothingElse) {
   EXPECT_EQ(run.text, "0\n");
 }
 
+TEST_F(SearchProgram, ATraceDoesNotOverwriteAScenario) {
+  write_holding("a.yaml");
+  write_holding("b.yaml");
+  EXPECT_EQ(sim("run --trace scenarios/a.yaml scenarios/b.yaml").code, 2);
+  EXPECT_EQ(sim("run scenarios/a.yaml").code, 0);
+}
+
 TEST_F(SearchProgram, CampaignsHaveTheirExitCodes) {
   write_holding("a.yaml");
   write_holding("b.yaml");

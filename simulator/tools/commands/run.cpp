@@ -185,6 +185,8 @@ int run(const Invocation& invocation) {
     fmt::print("{}", options.help());
     return exit_held;
   }
+  if (settings.trace_file.ends_with(".yaml") || settings.trace_file.ends_with(".yml"))
+    return refuse("run", "--trace would overwrite " + settings.trace_file + "; put the scenario before --trace");
   if (named->empty()) return refuse("run", "no scenario given");
   const auto files = scenario_files(*named);
   if (!files) return refuse("run", files.error());
