@@ -181,7 +181,9 @@ class ChecksTest(support.TestCase):
             self.run_job(agent, "web", group=service(port, check("strict", more=secure),
                                                      check("lax", more=secure + "tls_skip_verify = true")))
             alloc, = agent.running("web")
-            found = self.all_ran(agent, alloc)
+            # On a busy machine, loading the system's certificates can outlast the first check's timeout.
+            found = wait_until(lambda: "deadline exceeded" not in str(ran := self.all_ran(agent, alloc)) and ran,
+                               "both checks have an answer")
             self.assertEqual((found["lax"]["Status"], found["lax"]["Output"]), ("success", "nomad: http ok"))
             self.assertEqual(found["strict"]["Status"], "failure")
             self.assertIn("certificate", found["strict"]["Output"])

@@ -133,6 +133,7 @@ class ExternalDriverTest(DriverCase):
         terminal.type("exit 5\r")
         self.assertEqual(terminal.ended(), 5)
 
+    @support.default_shape_only("starts its own server and client")
     def test_exec_without_isolation_needs_alloc_node_exec(self):
         os.chmod(self.folder, 0o755)
         self.driver = plugins.Plugin(self.folder, "shell")

@@ -30,6 +30,7 @@ class RestartTest(support.TestCase):
         wait_until(lambda: agent.leader(), "it leads again")
         agent.node_is("one", "ready")
 
+    @support.default_shape_only("starts its own server and client")
     def test_a_client_without_a_data_dir_keeps_its_state_in_its_state_dir(self):
         server = self.agent("server", CONFIG.partition("client")[0]).start().answers()
         client = self.agent("two")

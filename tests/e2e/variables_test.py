@@ -96,6 +96,7 @@ class VariablesTest(support.TestCase):
         with open(path, encoding="utf-8") as file:
             self.assertEqual(file.read().split(), ["begin", "end"] * 2)
 
+    @support.default_shape_only("starts its own server, and stops its process")
     def test_a_locked_program_is_killed_when_the_agent_goes_silent(self) -> None:
         agent = self.agent("silent", SERVER).start().answers()
         wait_until(lambda: agent.nomad("var", "put", "app/leader", "a=b")[0] == 0, "a write")
