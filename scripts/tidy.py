@@ -69,6 +69,8 @@ def units_of(files: dict[str, tuple[str, ...]]) -> list[Unit]:
     for file, flags in sorted(files.items()):
         # Tests in different folders often define the same names, so they go into separate units.
         apart = os.path.dirname(file) if file.startswith("tests/") else ""
+        if file.endswith("_fuzz.cpp"):  # all fuzzers define the same entry point
+            apart = file
         groups.setdefault((apart, *flags), []).append(file)
     out = []
     for (_, *words), group in groups.items():
