@@ -111,9 +111,9 @@ class GroupDoubts {
       doubts_.add_if_touching(group, {"A poststop task of ", " has never run, and a replacement may wait for it."},
                               {.outages = true});
     const bool was_stopped = !lost_a_node || updates + drains + group.restarted > 0;
-    const Duration chance =
-        rounds * (times.longer_start + (was_stopped ? times.longer_stop + times.longer_cleanup : Duration{})) +
-        (lost_a_node ? facts_.later_detection : Duration{}) + further_restarts(group, traits);
+    const Duration chance = rounds * (times.longer_prestart + times.longer_start +
+                                      (was_stopped ? times.longer_stop + times.longer_cleanup : Duration{})) +
+                            (lost_a_node ? facts_.later_detection : Duration{}) + further_restarts(group, traits);
     doubts_.add_if_touching(group,
                             {"Heartbeats, start times and stop times (up to kill_timeout) vary, so ",
                              fmt::format(" may recover up to {} later.", span_text(chance))},

@@ -29,6 +29,20 @@ Duration range_of(const std::vector<Duration>& samples) {
   return samples.empty() ? Duration{} : std::ranges::max(samples) - std::ranges::min(samples);
 }
 
+// Notes how much longer a task could take to stop or, if other tasks wait for its end, to run.
+void note_run_and_stop(UsedTimes& used, const model::Task& task, const TaskSamples& own,
+                       const io_sim::TaskLife& stated) {
+  if (task.lifecycle && task.lifecycle->hook != "prestart") return;
+  if (stated.stops_in == io_sim::TaskLife{}.stops_in)
+    used.longer_stop =
+        std::max(used.longer_stop, own.stops.empty() ? task.kill_timeout.value_or(Duration{}) : range_of(own.stops));
+  if (!task.lifecycle || task.lifecycle->sidecar || stated.runs) return;
+  if (own.runs.empty())
+    used.has_unknown_start = true;
+  else
+    used.longer_prestart = std::max(used.longer_prestart, range_of(own.runs) + std::ranges::max(own.runs) / 4);
+}
+
 }  // namespace
 
 TaskScript::TaskScript(Cluster& cluster, const Replica& replica)
@@ -54,17 +68,10 @@ Duration TaskScript::start_time(const model::Allocation& alloc, const model::Tas
   if (task.lifecycle && !is_prestart) return out;
   UsedTimes& used = used_times_[group_key_of(alloc)];
   used.is_stated = false;
-  const bool must_finish = is_prestart && !task.lifecycle->sidecar;
-  used.has_unknown_start |= own.starts.empty() || (must_finish && own.runs.empty()) ||
-                            (!task.lifecycle && traits.has_checks && !own.includes_checks);
+  used.has_unknown_start |= own.starts.empty() || (!task.lifecycle && traits.has_checks && !own.includes_checks);
   used.has_unknown_pull |= traits.pulls_images && !task.lifecycle && !own.starts.empty() && !own.includes_pull &&
                            core::WallTime{alloc.create_time} > replica_.taken;
-  const Duration longer_run =
-      must_finish && !own.runs.empty() ? range_of(own.runs) + std::ranges::max(own.runs) / 4 : Duration{};
-  if (!own.starts.empty())
-    used.longer_start = std::max(used.longer_start, std::ranges::max(own.starts) * 5 / 4 - out + longer_run);
-  used.longer_stop =
-      std::max(used.longer_stop, own.stops.empty() ? task.kill_timeout.value_or(Duration{}) : range_of(own.stops));
+  if (!own.starts.empty()) used.longer_start = std::max(used.longer_start, std::ranges::max(own.starts) * 5 / 4 - out);
   return out;
 }
 
@@ -105,7 +112,7 @@ io_sim::TaskLife TaskScript::life_of(NodeId node, const io_sim::Launch& launch) 
   const TaskSamples* const found = replica_.times.find(*alloc, task.name);
   const TaskSamples& own = found == nullptr ? none : *found;
   const TaskSamples& all = replica_.times.all();
-  if (in_story) used_times_.try_emplace(group_key_of(*alloc));
+  if (in_story) note_run_and_stop(used_times_[group_key_of(*alloc)], task, own, life);
   if (in_story && life.starts_in == Duration{}) life.starts_in = start_time(*alloc, task, own);
   if (in_story) life.starts_in = std::max(life.starts_in, shortest_start);
   if (life.stops_in == io_sim::TaskLife{}.stops_in)

@@ -20,7 +20,8 @@ struct UsedTimes {
   Duration longer_stop{};   // likewise; without a record, the task may take its `kill_timeout`
   bool is_stated = true;    // a scenario file gives the start times
   bool has_unknown_poststop = false;
-  Duration longer_cleanup{};  // like `longer_stop`, for the sidecars and poststop tasks that follow the main tasks
+  Duration longer_cleanup{};   // like `longer_stop`, for the sidecars and poststop tasks that follow the main tasks
+  Duration longer_prestart{};  // like `longer_start`, for the run of a prestart task
 };
 
 class TaskScript {

@@ -37,12 +37,14 @@ void compare(Trial trial, bool verbose, VerdictsByKind& verdicts) {
   if (verbose)
     fmt::print("{}\n{}\nThe update:\n{}\n", scenario_text(trial), fmt::join(trial.jobs | std::views::values, "\n"),
                trial.update);
-  const auto full = run_in_full(trial);
+  auto full = run_in_full(trial);
   ASSERT_TRUE(full) << full.error();
   // A job that has ended cannot be named in an expectation.
   for (const auto& [id, file] : trial.jobs)
     if (std::ranges::none_of(full->capture.jobs, [&id](const auto& job) { return job->id == id; }))
       std::erase_if(trial.expectations, [&id](const std::string& text) { return text.starts_with(id + " >="); });
+  // Unlike a real agent, a simulated one does not report its settings. Drawn clusters have the default heartbeats.
+  full->capture.knows_heartbeats = true;
   const auto outcome = rehearsed(trial, full->capture);
   ASSERT_EQ(outcome.error, "");
   if (verbose) {
@@ -55,6 +57,9 @@ void compare(Trial trial, bool verbose, VerdictsByKind& verdicts) {
     for (Verdicts* const into : {&verdicts[kind_of(expectation)], &verdicts["all"]})
       ++(facts.empty() ? into->of_true : into->of_false)[verdict];
     if (verbose) fmt::print("{}: {}: {}\n", verdict, expectation, facts.empty() ? "true" : "false");
+    for (const auto& scope : outcome.doubt_scopes)
+      if (verbose && verdict == "UNPROVEN" && std::ranges::count(scope.expectations, expectation) > 0)
+        fmt::print("  because: {}\n", scope.doubt);
     if (verdict == "HELD" && !facts.empty()) ADD_FAILURE() << "HELD: " << expectation << ", but " << facts;
   }
 }

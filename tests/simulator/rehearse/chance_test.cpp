@@ -52,6 +52,14 @@ TEST_F(Chance, AnUpdateMayMeetALostNodeAtAnyInstance) {
   expect_verdict("web >= 1", "UNPROVEN", "Until the servers notice the lost node");
 }
 
+TEST_F(Chance, AStatedStartTimeLeavesTheStopTimeUnknown) {
+  const std::string slow = "kill_timeout = \"25s\"\n";
+  run({.group = "count = 1", .task = slow});
+  update({.group = "count = 1", .task = slow + new_version});
+  trial_.stated_starts["web"] = std::chrono::seconds(1);
+  expect_verdict("recovered within 10s", "UNPROVEN", "up to kill_timeout");
+}
+
 TEST_F(Chance, InstancesThatAreStillStartingDoNotServeYet) {
   trial_.tasks = {"web: {starts_in: 1m}"};
   run({}, 100);

@@ -26,6 +26,7 @@ Plot plot_of(const Trial& trial, Replica& replica, Capture& capture) {
   Notes& notes = capture.notes;
   Plot out;
   out.scenario.until = trial.length;
+  for (const auto& [job, time] : trial.stated_starts) out.scenario.tasks[job].starts_in = {time, time};
   for (const std::string& text : trial.expectations) out.expectations.push_back(parse_expected(text).value());
   const auto selected = [&](const Agents& agents) {
     return selectors_of(replica.members, select(replica.members, agents.in_flags, notes).value());

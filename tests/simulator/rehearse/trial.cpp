@@ -66,10 +66,8 @@ class TrialDrawer {
   int clients() const { return static_cast<int>(clients_.size()); }
 
   // A time that varies by a fifth from one start to the next.
-  std::string about(std::initializer_list<int> milliseconds) {
-    const int least = dice_.one_of(milliseconds);
-    return fmt::format("{}ms..{}ms", least, least * 6 / 5);
-  }
+  static std::string span_from(int least) { return fmt::format("{}ms..{}ms", least, least * 6 / 5); }
+  std::string about(std::initializer_list<int> milliseconds) { return span_from(dice_.one_of(milliseconds)); }
 
   void draw_cluster() {
     const int datacenters = dice_.one_of({1, 1, 2, 3});
@@ -184,7 +182,10 @@ class TrialDrawer {
   }
 
   std::string draw_behaviour(const DrawnJob& job) {
-    std::string out = "starts_in: " + about({0, 300, 3000});
+    const int start = dice_.one_of({0, 300, 3000});
+    if (!job.has_check && job.type != "batch")
+      out_.stated_starts[job.id] = std::chrono::milliseconds(std::max(start * 6 / 5, 1));
+    std::string out = "starts_in: " + span_from(start);
     out += ", stops_in: " + about({50, 2000});
     if (job.type == "batch") out += ", runs: " + about({20'000, 150'000, 3'000'000});
     if (job.has_check)

@@ -36,6 +36,8 @@ struct Trial {
   bool update_fails = false;  // `tasks` must say so too
   std::chrono::seconds length{240};
 
+  /// The longest start times that the rehearsal is told, by job ID. It asks for those of jobs without a check.
+  std::map<std::string, std::chrono::milliseconds> stated_starts;
   std::vector<std::string> expectations;
 };
 
