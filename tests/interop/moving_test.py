@@ -19,8 +19,8 @@ from moving import shop
 wait_until = support.wait_until
 PAGE = os.path.join(support.ROOT, "docs", "operating", "migration.md")
 FILES = ("web", "collector", "ledger", "setup", "backfill", "sweep", "convert", "report", "catalog", "mesh")
-# Nomad marks a moved node down while the test still runs.
-SHORT_HEARTBEATS = 'min_heartbeat_ttl = "2s"\nheartbeat_grace = "8s"\n'
+# Nomad marks a moved node down while the test still runs, also if that machine was its leader.
+SHORT_HEARTBEATS = 'min_heartbeat_ttl = "2s"\nheartbeat_grace = "8s"\nfailover_heartbeat_ttl = "20s"\n'
 
 
 def steps_of(heading: str) -> list[list[tuple[str, str]]]:
@@ -250,17 +250,17 @@ class MovingTest(Moving):
         wait_until(lambda: old.server.read("/v1/var/added/later")["Items"] == {"a": "b"}, "Nomad reads the variable")
         self.expect_the_settings(old)
         self.assertIn("web", old.type("job", "status", f"-token={token}"))
-        exported = len(self.entries())
+        exported = self.entries()
         for moved, name in enumerate(("node-1", "node-2"), 1):
             new.type("node", "drain", "-enable", "-yes", "-deadline=4s", new.server.nodes()[name]["ID"])
             self.type([step for step in back if step[0] == name])
             old.running("web", moved)
             old.running("collector", moved)
-        self.assertEqual((old.jobs()["ledger"]["Status"], len(self.entries())), ("dead", exported))
+        self.assertEqual((old.jobs()["ledger"]["Status"], self.entries()), ("dead", exported))
         for name in "ledger", "report":
             old.run(name)
         old.running("ledger", 1)
-        wait_until(lambda: len(self.entries()) > exported, "the periodic job runs in Nomad again")
+        wait_until(lambda: len(self.entries()) > len(exported), "the periodic job runs in Nomad again")
         self.expect_files_change_nothing(old, FILES)
 
 
