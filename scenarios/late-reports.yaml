@@ -1,16 +1,17 @@
 # A follower is paused with unread client updates, and forwards them after newer updates have reached the leader.
 name: late-reports
 about: >
-  A client gives up on a report after 30 seconds and sends the next one through another server. When the first report
-  arrives after all, it must not set an allocation that has completed back to running.
+  A client gives up on a silent server and sends its next report through another one. When the first report arrives
+  after all, it must not set a running allocation back to pending.
 cluster: {servers: 3, clients: 4}
 tasks:
-  tally: {starts_in: 2s, runs: 5s}
+  # The tasks keep running, because a separate check (undoes_end) protects allocations that have ended.
+  web: {starts_in: 2s}
 timeline:
-  - {at: 40s, run: jobs/tally.nomad, count: 8, memory_mb: 2000}
-  - {at: 41s..42s, pause: 1 random follower, for: 10s..60s}
-until: 110s
-settle: 2m
+  - {at: 40s, run: jobs/web.nomad, count: 8, memory_mb: 2000}
+  # The clients have their allocations by now, and report them as pending 200 ms after receiving them.
+  - {at: 40100ms, pause: 1 random follower, for: 20s..30s}
+until: 75s
+settle: 30s  # short, so that COUNT judges the end before EVENTS reports the same stale status
 expect:
-  - {job: tally, complete: 8}
-require: [an allocation completed]
+  - {job: web, running: 8}
