@@ -32,5 +32,7 @@ timeline:
   - {at: 45s..150s, times: 1..2, chance: 40%, crash: leader, for: 1s..5s}
   # The target is a voter, which should become leader soon and stay leader.
   - {every: 15s..45s, from: 45s, to: 150s, chance: 50%, operator: operator raft transfer-leadership -peer-address=10.0.0.2:4647, may_fail: true}
+  # Most later transfers overlap with a fault, so one happens before the faults begin.
+  - {at: 25s..28s, operator: operator raft transfer-leadership -peer-address=10.0.0.2:4647, may_fail: true}
 until: 250s
 settle: 6m

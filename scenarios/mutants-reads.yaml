@@ -19,5 +19,12 @@ timeline:
   # A partitioned and briefly paused leader may still act as leader after another is elected.
   - {after: leader elected, times: 20, delay: 500ms..2s, chance: 60%, partition: "leader | rest", for: 3s..6s}
   - {after: leader elected, times: 20, delay: 1s..3s, chance: 60%, pause: leader, for: 1s..4s}
+nemeses:
+  # A power loss at a random time rarely tears a record: a write of several sectors must be in the disk cache.
+  - {when: sync written, odds: 10%, power_loss: it, for: 20ms..200ms, budget: 40, keep_quorum: true, from: 3s, to: 40s}
+swarm:
+  draw:
+    # With one entry in each message, a repeated message ends before the follower's log does.
+    cluster.append_entries: [1, 1, 64]
 until: 40s
 settle: 2m
