@@ -367,5 +367,12 @@ TEST(StateHash, EqualStatesAtOneIndexHoldAndDifferentOnesFall) {
   EXPECT_NE(fallen(checker, c), "");
 }
 
+TEST(StateHash, NeedsNoMemoryForSkippedIndexes) {
+  MadeUpServer a = alone(0);
+  a.state.apply(std::uint64_t{1} << 60, core::state::SetClusterMetadata{"one", {}});
+  StateHash checker;
+  EXPECT_EQ(fallen(checker, a), "");
+}
+
 }  // namespace
 }  // namespace simulator::checkers

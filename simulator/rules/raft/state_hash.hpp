@@ -1,7 +1,7 @@
 // STATEHASH: servers that have applied the same index have the same state.
 #pragma once
 
-#include <vector>
+#include <map>
 
 #include "simulator/rules/checker.hpp"
 
@@ -14,11 +14,10 @@ class StateHash final : public Checker {
 
  private:
   struct At {
-    bool known = false;
     std::uint64_t hash = 0;
     std::string server;
   };
-  std::vector<At> by_index_;
+  std::map<std::uint64_t, At> by_index_;  // sparse, because a restore skips millions of indexes
 };
 
 }  // namespace simulator::checkers
