@@ -76,6 +76,18 @@ class AclTest(support.TestCase):
         self.client.token = files
         wait_until(lambda: self.client.get(path).status == 403, "the client has heard of it")
 
+    def test_the_allocation_decides_the_namespace_on_every_agent(self) -> None:
+        self.run_job(self.server, "web")
+        path = f"/v1/client/fs/ls/{self.server.running('web')[0]['ID']}?namespace=other"
+        bystander = self.agent("bystander", ACL + f'client {{\nenabled = true\nservers = ["127.0.0.1:{self.server.rpc}"]\n}}')
+        bystander.start().answers()
+        self.server.node_is("bystander", "ready")
+        tokens = {status: self.holder(name, f'namespace "{name}" {{ capabilities = ["read-fs"] }}')
+                  for name, status in (("default", 200), ("other", 403))}
+        for agent in (self.server, self.client, bystander):
+            for status, agent.token in tokens.items():
+                self.assertEqual(agent.get(path).status, status, agent.name)
+
     def test_the_first_token_is_made_anew_by_whoever_has_the_disk(self) -> None:
         self.server.token = ""
         refused = self.server.request("PUT", "/v1/acl/bootstrap")
