@@ -207,9 +207,11 @@ class IdentitiesTest(support.TestCase):
     def test_commands_work_at_the_socket(self) -> None:
         agent = self.combined_agent("one", SERVER + CLIENT, management=True)
         self.allow_reads(agent, "looks")
-        script = f'cd $NOMAD_SECRETS_DIR; NOMAD_ADDR=unix://api.sock {support.NOMAD} job status; exec sleep 3600'
+        script = (f"cd $NOMAD_SECRETS_DIR; export NOMAD_ADDR=unix://api.sock; {support.NOMAD} job status && "
+                  f"{support.NOMAD} operator api -X GET /v1/job/looks/summary; exec sleep 3600")
         alloc = self.running(agent, "looks", script=script, task="identity {\n  env = true\n}")
         wait_until(lambda: "looks" in agent.logs(alloc), "it sees its own job")
+        wait_until(lambda: '"JobID":"looks"' in agent.logs(alloc), "operator api answers")
 
     @unittest.skipUnless(namespaces.possible(), namespaces.NEEDED)
     def test_a_task_asks_from_a_root_of_its_own(self) -> None:

@@ -35,7 +35,9 @@ bool has_query_parameter(std::string_view url, std::string_view name) {
 /// environment.
 std::string whole_url(std::string_view typed, const ApiOptions& options, const std::string& filter) {
   std::string out(typed);
-  if (typed.starts_with('/')) {
+  if (typed.starts_with('/') && options.address.starts_with("unix://")) {
+    out = "http://127.0.0.1" + out;
+  } else if (typed.starts_with('/')) {
     out = options.address + out;
     if (options.address.ends_with('/')) out.erase(options.address.size() - 1, 1);
   } else if (!has_scheme(typed)) {
@@ -68,6 +70,8 @@ std::string curl_command(Call& call, const ApiFlags& flags, const std::string& u
   if (flags.verbose) parts.emplace_back("--verbose");
   if (flags.method != "GET") parts.push_back("-X " + flags.method);
   if (call.io().has_input) parts.emplace_back("--data-binary @-");
+  if (const std::string socket = call.api().by_hand(flags.method, url).unix_socket; !socket.empty())
+    parts.push_back("--unix-socket " + in_quotes(socket));
   if (!tls.ca_file.empty()) parts.push_back("--cacert " + in_quotes(tls.ca_file));
   if (!tls.ca_path.empty()) parts.push_back("--capath " + in_quotes(tls.ca_path));
   if (!tls.cert_file.empty()) parts.push_back("--cert " + in_quotes(tls.cert_file));
