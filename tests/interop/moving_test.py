@@ -242,6 +242,7 @@ class MovingTest(Moving):
         new.type("var", "put", "added/later", "a=b")
         token = new.put("/v1/acl/token", {"Type": "client", "Policies": ["read"]})["SecretID"]
         new.type("job", "hold", "report")
+        old.type("job", "stop", "-detach", "report")
         wait_until(lambda: all(job["Status"] == "dead" for name, job in new.jobs().items()
                                if name.startswith(("report/", "backfill"))), "the batch work has ended")
         archive = os.path.join(self.folder, "back.snap")
