@@ -13,7 +13,7 @@ void describe(Keys<RunJob>& keys) {
       .key("count", &RunJob::count, "overrides the count of every group")
       .key("id", &RunJob::id, "overrides the job ID; a trailing \"*\" is replaced by a new number each time")
       .key("memory_mb", &RunJob::memory_mb, optional_amount_shape, "overrides the memory of every task")
-      .key("region", &RunJob::region, "the job's region (default: the first server's region)")
+      .key("region", &RunJob::region, "the job's region (default: the file's, or the first server's)")
       .key("namespace", &RunJob::name_space, "the job's namespace, unless the file names one")
       .key("vars", &RunJob::vars, fields_shape, "values of the job file's variables, as with -var")
       .key("var_files", &RunJob::var_files, "files with values of the job file's variables, as with -var-file")

@@ -206,7 +206,7 @@ void describe(Keys<Entry>& keys) {
       .key("delay", &Entry::delay, "delay between the \"after\" event and the action")
       .key("skip", &Entry::skip, "number of \"after\" events to ignore first; a range gives a random number")
       .key("times", &Entry::times,
-           "number of times to run the action; with an \"at\" range, each one happens at a random time in the range")
+           "maximum number of times to run the action; with an \"at\" range, each time is drawn separately")
       .key("chance", &Entry::chance, "probability that a run includes this entry")
       .key("for", &Entry::lasts, "time until the action is undone")
       .place(&Entry::place)
@@ -413,10 +413,10 @@ void describe(Keys<Scenario>& keys) {
       .key("uptime", &Scenario::uptime,
            "users who write, run jobs and download files, and expect that to work in time while one machine is broken")
       .key("swarm", &Scenario::swarm, "settings that vary with the seed")
-      .key("until", &Scenario::until, "when injected faults end")
+      .key("until", &Scenario::until, "when injected faults end, except clock changes")
       .key("settle", &Scenario::settle, "time for recovery after `until` and a workload's `rest`")
       .key("liveness", &Scenario::liveness,
-           "heals only a randomly chosen part of the cluster at the end; the other faults are permanent")
+           "heals only a random part of the cluster at `until`; the other nodes get random permanent faults")
       .key("converges", &Scenario::converges,
            "if false, the cluster need not converge at the end, but it still needs a leader")
       .key("expect", &Scenario::expect, "expectations that the run must meet")
