@@ -6,7 +6,7 @@ namespace {
 constexpr Setting rows[] = {
     {"region", "The region that the agent belongs to. The servers of a region share one state."},
     {"datacenter", "Datacenter of the agent. Each job lists the datacenters in which it can run."},
-    {"name", "Name of the agent. Must be unique in its region. Default: the host name."},
+    {"name", "Name of the agent. A region's servers need different names. Default: the host name."},
     {"data_dir", "Absolute path of the directory for the agent's state. Servers need it, except with `-dev`."},
     {"plugin_dir",
      "Absolute path of the directory of external task drivers and device plugins. Default: `plugins` in `data_dir`."},
@@ -24,7 +24,7 @@ constexpr Setting rows[] = {
     {"leave_on_interrupt", "Gracefully leaves the cluster on SIGINT before exiting."},
     {"leave_on_terminate", "Gracefully leaves the cluster on SIGTERM before exiting."},
     {"http_api_response_headers",
-     "Headers added to all HTTP API responses. `Access-Control-Allow-Origin` also allows cross-origin writes from that "
+     "Headers added to HTTP API responses. `Access-Control-Allow-Origin` also allows cross-origin writes from that "
      "origin; others need a token."},
     {"ports.http", "The port of the HTTP API."},
     {"ports.rpc", "The port on which servers accept RPC connections from clients and other servers."},
@@ -78,7 +78,7 @@ constexpr Setting rows[] = {
     {"server.default_scheduler_config.memory_oversubscription_enabled",
      "In a new region, allows tasks to use memory up to their `memory_max`."},
     {"server.default_scheduler_config.reject_job_registration",
-     "In a new region, rejects job registrations without a management token."},
+     "In a new region, lets only management tokens register, dispatch or scale jobs."},
     {"server.default_scheduler_config.pause_eval_broker",
      "In a new region, pauses the eval broker, which stops all scheduling."},
     {"server.default_scheduler_config.preemption_config.system_scheduler_enabled",
@@ -193,11 +193,11 @@ constexpr Setting rows[] = {
     {"client.reserved.disk", "Disk space reserved for the host, in MB."},
     {"client.reserved.reserved_ports", "Ports reserved for the host, such as `22,80,8000-8100`."},
     {"client.gc_max_allocs",
-     "Above this number of allocation directories, the oldest terminal ones are removed with their logs. Running "
+     "Above this number of allocation directories, terminal ones are removed with their logs. Running "
      "allocations count too."},
     {"client.gc_interval", "How often the client checks disk usage for garbage collection."},
     {"client.gc_disk_usage_threshold",
-     "Disk usage percentage above which the directories of terminal allocations are removed, oldest first."},
+     "Disk usage percentage above which the directories of terminal allocations are removed."},
     {"client.gc_inode_usage_threshold", "Like `gc_disk_usage_threshold`, for inode usage."},
     {"client.drain_on_shutdown.deadline",
      "Drain deadline when the client leaves the cluster, unless `force` applies; `1m` if not set. Allocations still "
@@ -247,7 +247,7 @@ constexpr Setting rows[] = {
     {"telemetry.problem_webhook_token", "Bearer token for the problem webhook."},
     {"telemetry.publish_node_metrics", "Publishes resource usage metrics for the client's host."},
     {"telemetry.publish_allocation_metrics", "Publishes resource usage metrics for each running task."},
-    {"client.disable_remote_exec", "Disables `nomad alloc exec` on this client."},
+    {"client.disable_remote_exec", "Disables `nomad alloc exec` and job actions."},
     {"client.nomad_service_discovery", "Allows this client to run jobs with services that use the `nomad` provider."},
     {"client.cni_path",
      "Directories of CNI plugins, separated by colons. With the default value, the client also searches `/usr/lib/cni` "
@@ -317,7 +317,7 @@ constexpr Setting rows[] = {
      "`enforced` refuses requests that it cannot record, except for health and metrics; `best-effort` does not."},
     {"audit.sink.path", "The log file. Default: `audit/audit.log` in `data_dir`."},
     {"audit.sink.mode", "Permissions of new log files, in octal."},
-    {"audit.sink.rotate_duration", "Age at which the file is rotated."},
+    {"audit.sink.rotate_duration", "Rotates a file that has been open this long."},
     {"audit.sink.rotate_bytes", "Size at which the file is rotated. 0: no limit."},
     {"audit.sink.rotate_max_files", "Number of rotated files to keep. 0: all."},
     {"audit.filter.type", "Only `HTTPEvent`."},
