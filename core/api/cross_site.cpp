@@ -48,7 +48,8 @@ std::optional<Answer> refused_as_cross_site(const Request& request, std::string_
 }
 
 std::optional<Answer> refused_as_cross_site_write(const Request& request, std::string_view allowed_origin) {
-  if (!header_of(request, "x-nomad-token").empty() || !header_of(request, "authorization").empty()) return std::nullopt;
+  // Only a token counts: a browser adds a proxy's Basic or Negotiate credentials to any page's request.
+  if (!secret_of(request).empty()) return std::nullopt;
   if (!is_cross_site(request, allowed_origin)) return std::nullopt;
   const std::string_view origin = header_of(request, "origin");
   return failure(403, fmt::format("Forbidden: cross-site write from {}. To allow this origin, set "

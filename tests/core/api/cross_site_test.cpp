@@ -41,6 +41,8 @@ TEST(CrossSite, OperatorsLetPagesIn) {
 TEST(CrossSite, WhoShowsATokenKnowsIt) {
   EXPECT_FALSE(is_refused({{"origin", "http://proxied.example"}, {"x-nomad-token", "secret"}}));
   EXPECT_TRUE(is_refused({{"origin", "http://evil.example"}, {"x-nomad-token", ""}}));
+  EXPECT_FALSE(is_refused({{"origin", "http://proxied.example"}, {"authorization", "Bearer secret"}}));
+  EXPECT_TRUE(is_refused({{"origin", "http://evil.example"}, {"authorization", "Basic YTpi"}}));
 }
 
 }  // namespace
