@@ -125,6 +125,9 @@ class ProblemsTest(support.TestCase):
             self.run_job(agent, name, support.job(name, **parts).replace("memory = 10", f"memory = {memory}"))
             agent.running("first")
         self.assert_has(problem(agent, "huge", "unplaced"), Reason="too-large", Needed=4000, Largest=1000)
+        self.run_job(agent, "secret", support.job("secret").replace("memory = 10", "memory = 900\nsecrets = 200"))
+        self.assert_has(problem(agent, "secret", "unplaced"), Reason="too-large", Needed=1100)
+        agent.request("DELETE", "/v1/job/secret?purge=true")
         self.assert_has(problem(agent, "second", "unplaced"), Reason="resources", Dimension="memory", MostFree=400,
                         CauseID=problem(agent, "third", "unplaced")["CauseID"])
         self.assert_has(problem(agent, "port", "unplaced"), Reason="port")

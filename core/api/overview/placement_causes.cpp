@@ -29,7 +29,7 @@ model::Capacity needs_of(const model::TaskGroup& group) {
   for (const model::Task& task : group.tasks) {
     if (!task.resources) continue;
     resources.tasks[task.name].cpu.cpu_shares = task.resources->cpu;
-    resources.tasks[task.name].memory.memory_mb = task.resources->memory_mb;
+    resources.tasks[task.name].memory.memory_mb = std::int64_t{task.resources->memory_mb} + task.resources->secrets_mb;
     if (task.lifecycle) resources.task_lifecycles[task.name] = *task.lifecycle;
   }
   if (group.ephemeral_disk) resources.shared.disk_mb = group.ephemeral_disk->size_mb;
