@@ -43,7 +43,9 @@ class Networks {
       std::ranges::stable_partition(ips, [&](const std::string& ip) { return ip.contains(':') == (family == "ipv6"); });
     for (const std::string& ip : ips) {
       if (is_default) {
-        add_address(network, ip, std::string(default_alias), "");
+        const auto named = config_.host_networks.find(std::string(default_alias));
+        add_address(network, ip, std::string(default_alias),
+                    named != config_.host_networks.end() ? named->second.reserved_ports : "");
         add_main(interface, ip, mbits);
       }
       for (const auto& [name, wanted] : config_.host_networks) {

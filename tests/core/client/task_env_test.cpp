@@ -317,6 +317,8 @@ TEST(Node, IsMadeOfTheFingerprint) {
     for (const auto& address : network.addresses) aliases.push_back(address.alias + " " + address.address);
   EXPECT_EQ(aliases, (std::vector<std::string>{"local 127.0.0.1", "default 10.0.0.9", "default 2001:db8::9",
                                                "public 2001:db8::9"}));
+  config.host_networks = {{"default", {.cidr = "10.0.0.0/8", .reserved_ports = "22"}}};
+  EXPECT_EQ(make_node(config, "id", "secret", host).node_resources.node_networks[0].addresses[0].reserved_ports, "22");
 
   config.cpu_total_compute_mhz = 1000;
   config.memory_total_mb = 2000;
