@@ -49,6 +49,10 @@ void read_from(Files& files, const std::filesystem::path& folder, std::uint64_t 
   streams.working_directory = simulated_directory;
 }
 
+bool has_job_options(const RunJob& run) {
+  return run.json || !run.vars.empty() || !run.var_files.all.empty() || !run.env.empty() || !run.name_space.empty();
+}
+
 std::expected<core::model::Job, std::string> read_job(const RunJob& run, Files& files, std::uint64_t seed) {
   auto job = parse_job_file(run, files, seed);
   if (!job) return job;

@@ -16,6 +16,9 @@ namespace simulator {
 /// Makes commands read and list `files`, with `folder` as their working directory. `files` must outlive `streams`.
 void read_from(Files& files, const std::filesystem::path& folder, std::uint64_t seed, agent::cli::Streams& streams);
 
+/// Whether `run` has a key that changes how its file is read.
+bool has_job_options(const RunJob& run);
+
 /// The job that `run` registers, without defaults and without the overrides of count, ID, memory and region.
 std::expected<core::model::Job, std::string> read_job(const RunJob& run, Files& files, std::uint64_t seed);
 

@@ -127,9 +127,8 @@ void check_mtu(const std::optional<std::uint32_t>& mtu, const yaml::Value& value
 
 void read_job_of(RunJob& run, Reading& reading) {
   const std::string text = reading.texts->read(run.file).value_or("");
-  const bool has_options =
-      run.json || !run.vars.empty() || !run.var_files.all.empty() || !run.env.empty() || !run.name_space.empty();
-  if (auto plain = has_options ? std::unexpected(core::hcl::Diagnostics{}) : core::jobspec::parse_job(text, run.file)) {
+  if (auto plain =
+          has_job_options(run) ? std::unexpected(core::hcl::Diagnostics{}) : core::jobspec::parse_job(text, run.file)) {
     run.job = std::make_shared<const core::model::Job>(std::move(*plain));
     return;
   }

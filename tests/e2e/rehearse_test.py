@@ -142,6 +142,9 @@ class Stories(Rehearsing):
         self.assertIn("10s  big loses power", said)
         self.assertIn("1 temporarily: memory exhausted", said)
         self.rehearse(1, self.write("story.yaml", story.replace(", for: 1m", "")))
+        self.write("sized.nomad", 'variable "n" { default = 1 }' + support.job("third", count="var.n"))
+        sized = story.replace("third.nomad", "sized.nomad, vars: {n: 2}").replace("third, running: 1", "third, running: 2")
+        self.rehearse(0, self.write("story.yaml", sized))
         self.refused('the cluster has no node "client-1"', self.write("story.yaml", story.replace("big", "client-1")))
         self.refused('the key "cluster" is not supported', self.write("story.yaml", story + "cluster: {servers: 1}\n"))
 

@@ -8,9 +8,11 @@
 
 #include "agent/cli/connections/connections.hpp"
 #include "agent/cli/files.hpp"
+#include "core/describe/json.hpp"
 #include "core/jobspec/api_json.hpp"
 #include "core/jobspec/canonicalize.hpp"
 #include "core/jobspec/connect.hpp"
+#include "simulator/scenario/job_files.hpp"
 #include "simulator/tools/commands/commands.hpp"
 #include "simulator/tools/rehearse/answer.hpp"
 #include "simulator/tools/rehearse/baseline.hpp"
@@ -64,10 +66,20 @@ std::expected<std::vector<std::string>, std::string> add_nodes(Capture& capture,
   return out;
 }
 
+// A timeline entry with options is read with those, and not with the command's flags.
+std::expected<agent::cli::Json, std::string> submitted_json(Call& call, const Request& request, const RunJob& run) {
+  if (!has_job_options(run)) return agent::cli::read_job(call, run.file, request.job_flags);
+  model::Job job = *run.job;
+  if (job.namespace_.empty()) job.namespace_ = call.asked_namespace();
+  core::jobspec::canonicalize(job);
+  return core::describe::to_json(job);
+}
+
 // Parses a job file as `nomad job run` does, and applies the server-side defaults.
-std::expected<JobRef, std::string> job_in_file(Call& call, const Request& request, const std::string& file,
+std::expected<JobRef, std::string> job_in_file(Call& call, const Request& request, const RunJob& run,
                                                const std::string& region) {
-  auto json = agent::cli::read_job(call, file, request.job_flags);
+  const std::string& file = run.file;
+  auto json = submitted_json(call, request, run);
   if (!json) return std::unexpected(fmt::format("{}: {}", file, json.error()));
   if (const std::string wrong = agent::cli::text(agent::cli::validated_alone(*json), "Error"); !wrong.empty())
     return std::unexpected(fmt::format("{}: {}", file, wrong));
@@ -116,16 +128,16 @@ using JobFiles = std::map<std::string, JobRef>;
 
 std::expected<Plot, std::string> plot_of(Call& call, const Request& request, JobFiles& job_files, Capture& capture,
                                          Replica& replica) {
-  const auto stand_in = [&](const std::string& file, bool fails = false) -> std::expected<JobRef, std::string> {
-    if (!job_files.contains(file)) {
-      auto job = job_in_file(call, request, file, capture.region);
-      if (!job) return job;
-      job_files.emplace(file, *job);
-    }
+  const auto stand_in = [&](const RunJob& run, bool fails = false) -> std::expected<JobRef, std::string> {
+    const std::string& file = run.file;
+    const bool is_kept = !has_job_options(run);
+    auto job =
+        is_kept && job_files.contains(file) ? job_files.at(file) : job_in_file(call, request, run, capture.region);
+    if (!job) return job;
+    if (is_kept) job_files.emplace(file, *job);
     if (!fails) capture.notes.assumptions.push_back(fmt::format("The tasks of {} start and pass their checks.", file));
-    if (job_files.at(file)->dependencies)
-      capture.notes.assumptions.push_back(fmt::format("The dependencies of {} are met.", file));
-    const JobRef submitted = as_submitted_to_nomad(job_files.at(file), capture);
+    if ((*job)->dependencies) capture.notes.assumptions.push_back(fmt::format("The dependencies of {} are met.", file));
+    const JobRef submitted = as_submitted_to_nomad(*job, capture);
     return replica.stand_ins.of(std::make_shared<const model::Job>(*submitted), fails);
   };
   auto plot = request.scenario_file.empty() ? Plot{} : load_plot(request.scenario_file, capture, replica, stand_in);
@@ -135,7 +147,7 @@ std::expected<Plot, std::string> plot_of(Call& call, const Request& request, Job
   plot->scenario.until = request.length.value_or(std::max(plot->scenario.until + time_to_recover, usual_length));
   plot->expectations = request.expectations;
   for (const Request::Run& run : request.runs) {
-    const auto job = stand_in(run.file, run.fails);
+    const auto job = stand_in({.file = run.file}, run.fails);
     if (!job) return std::unexpected(job.error());
     plot->registrations.push_back({{}, *job});
   }

@@ -219,7 +219,7 @@ std::expected<Plot, std::string> load_plot(const std::string& file, const Captur
       out.scenario.timeline.push_back(std::move(entry));
       continue;
     }
-    const auto job = read_job(run->file);
+    const auto job = read_job(*run);
     if (!job) return std::unexpected(job.error());
     out.registrations.push_back({entry.at->low, *job});
   }

@@ -29,8 +29,8 @@ Selectors selectors_of(const std::vector<Member>& members, const Selection& sele
 /// Returns a timeline entry that runs `action` at time zero.
 Entry at_once(Action action);
 
-/// Reads a job file and returns the job's stand-in, or an error.
-using JobReader = std::function<std::expected<JobRef, std::string>(const std::string& file)>;
+/// Returns the stand-in of the job that a timeline entry submits, or an error.
+using JobReader = std::function<std::expected<JobRef, std::string>(const RunJob& run)>;
 
 /// Reads a scenario file that refers to the real cluster's nodes and jobs. An error includes the source location.
 std::expected<Plot, std::string> load_plot(const std::string& file, const Capture& capture, const Replica& replica,
