@@ -35,7 +35,7 @@ constexpr IdleSettings idle_rows[] = {
     {"the client reads cloud metadata only if `client.cloud` is set, and then retries until it succeeds",
      "client.fingerprint"},
     {"the number of directories removed in parallel is not configurable", "client.gc_parallel_destroys"},
-    {"artifacts are always checked for symlinks that point outside the allocation directory",
+    {"the agent follows no artifact's symlink out of the allocation directory",
      "client.artifact.disable_artifact_inspection=false"},
     {"the timing of template queries is not configurable",
      "client.template.max_stale client.template.block_query_wait"},
