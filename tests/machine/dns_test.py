@@ -32,8 +32,9 @@ class DnsTest(machine.TestCase):
         self.all_resolve()
         # This process is not in a task's cgroup, so it gets no forwarding.
         self.assertIn("REFUSED", self.machine.attempt("busybox nslookup -type=a other.test 10.0.2.15")[1])
+        notes = [f"{self.machine.folder(job.name)}/{job.name}/local/notes" for job in JOBS]
         self.machine.run("systemctl stop nomad")
-        wait_until(lambda: all("SERVFAIL" in self.machine.notes(job.name) for job in JOBS), "the standby answers")
+        wait_until(lambda: all("SERVFAIL" in self.machine.run(f"cat {path}") for path in notes), "the standby answers")
         self.machine.run("systemctl start nomad")
         self.machine.await_node()
         self.all_resolve()
