@@ -24,8 +24,6 @@ std::string namespace_in(Of of, const Call& call) {
     case Of::the_allocation:
       if (const auto* const own = call.view.alloc(call.id)) return own->namespace_;
       if (state != nullptr) return of_row(state->alloc(call.id));
-      // The request goes on to a server, which knows the allocation and checks again.
-      if (!call.request.forwarded) return "*";
       break;
     case Of::the_evaluation:
       return of_row(state->eval(call.id));

@@ -140,6 +140,14 @@ Answer unknown_caller(const std::string& reason) {
   return denied;
 }
 
+// A client does not know the namespace of another client's allocation. Servers skip the origin check for forwarded
+// requests, so a cross-site request stays here.
+bool server_decides(const Call& call, const needs::InNamespace& needs) {
+  return needs.of == Of::the_allocation && call.view.state() == nullptr && !call.request.forwarded &&
+         call.view.alloc(call.id) == nullptr && call.may(needs.capability, "*") &&
+         !is_cross_site(call.request, call.view.allowed_origin());
+}
+
 // The one place where it is asked who may do what. Nothing: the caller may.
 std::optional<Outcome> refused(Call& call, const Needs& needs) {
   if (call.request.trusted) return std::nullopt;
@@ -163,8 +171,9 @@ std::optional<Outcome> refused(Call& call, const Needs& needs) {
   }
   if (!identity->has_value()) return unknown_caller(identity->error());
   call.identity = std::move(**identity);
-  if (!are_met(needs, call)) return refusal_of(needs, call);
-  return std::nullopt;
+  if (are_met(needs, call)) return std::nullopt;
+  if (in_namespace != nullptr && server_decides(call, *in_namespace)) return ToLeader{};
+  return refusal_of(needs, call);
 }
 
 std::size_t max_body_of(const Route& route) {

@@ -78,7 +78,8 @@ class AclTest(support.TestCase):
 
     def test_the_allocation_decides_the_namespace_on_every_agent(self) -> None:
         self.run_job(self.server, "web")
-        path = f"/v1/client/fs/ls/{self.server.running('web')[0]['ID']}?namespace=other"
+        alloc = self.server.running("web")[0]["ID"]
+        path = f"/v1/client/fs/ls/{alloc}?namespace=other"
         bystander = self.agent("bystander", ACL + f'client {{\nenabled = true\nservers = ["127.0.0.1:{self.server.rpc}"]\n}}')
         bystander.start().answers()
         self.server.node_is("bystander", "ready")
@@ -87,6 +88,7 @@ class AclTest(support.TestCase):
         for agent in (self.server, self.client, bystander):
             for status, agent.token in tokens.items():
                 self.assertEqual(agent.get(path).status, status, agent.name)
+            self.assertEqual(agent.get(f"/v1/client/fs/cat/{alloc}").status, 403, "the refusal comes before other errors")
 
     def test_the_first_token_is_made_anew_by_whoever_has_the_disk(self) -> None:
         self.server.token = ""
