@@ -85,10 +85,10 @@ void use_huge_pages_when_large() {
 }
 
 void return_free_memory() {
-  if (mi_collect != nullptr)
-    mi_collect(true);
-  else
-    ::malloc_trim(0);
+  if (mi_collect != nullptr) return mi_collect(true);
+  // If another allocator has replaced glibc's, the first call initializes glibc's, and that is not thread-safe.
+  [[maybe_unused]] static const int first_call = ::malloc_trim(0);
+  ::malloc_trim(0);
 }
 
 void unmap_startup_pages() {
