@@ -140,7 +140,7 @@ std::expected<Plot, std::string> plot_of(Call& call, const Request& request, Job
     const JobRef submitted = as_submitted_to_nomad(*job, capture);
     return replica.stand_ins.of(std::make_shared<const model::Job>(*submitted), fails);
   };
-  auto plot = request.scenario_file.empty() ? Plot{} : load_plot(request.scenario_file, capture, replica, stand_in);
+  auto plot = request.scenario_file.empty() ? Plot{} : read_plot(request.scenario_file, capture, replica, stand_in);
   if (!plot) return plot;
   if (request.length && *request.length < plot->scenario.until)
     return std::unexpected(fmt::format("-for is shorter than the scenario in {}", request.scenario_file));

@@ -203,8 +203,8 @@ Entry at_once(Action action) {
   return out;
 }
 
-std::expected<Plot, std::string> load_plot(const std::string& file, const Capture& capture, const Replica& replica,
-                                           const JobReader& read_job) {
+std::expected<Plot, std::string> read_plot(const std::string& file, const Capture& capture, const Replica& replica,
+                                           const RunReader& read_job) {
   auto scenario = read_story(file, capture, replica);
   if (!scenario) return std::unexpected(scenario.error());
   Plot out{std::move(*scenario)};

@@ -30,9 +30,16 @@ Selectors selectors_of(const std::vector<Member>& members, const Selection& sele
 Entry at_once(Action action);
 
 /// Returns the stand-in of the job that a timeline entry submits, or an error.
-using JobReader = std::function<std::expected<JobRef, std::string>(const RunJob& run)>;
+using RunReader = std::function<std::expected<JobRef, std::string>(const RunJob& run)>;
 
 /// Reads a scenario file that refers to the real cluster's nodes and jobs. An error includes the source location.
+std::expected<Plot, std::string> read_plot(const std::string& file, const Capture& capture, const Replica& replica,
+                                           const RunReader& read_job);
+
+/// Reads a job file and returns the job's stand-in, or an error.
+using JobReader = std::function<std::expected<JobRef, std::string>(const std::string& file)>;
+
+/// `read_plot` for programs of earlier releases, whose reader gets no options of the entry.
 std::expected<Plot, std::string> load_plot(const std::string& file, const Capture& capture, const Replica& replica,
                                            const JobReader& read_job);
 
