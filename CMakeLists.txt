@@ -137,12 +137,12 @@ if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
     target_compile_options(${target} PRIVATE -O1 ${like_the_header})
   endforeach()
 endif()
-# The Clang build with the known bugs is for the tests alone. What a simulated run hardly calls is not optimised there, which
-# more than halves Clang's time for it.
-if(NOMAD_PROGRAMS AND NOMAD_MUTANTS AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+# The Clang builds with the known bugs or with sanitizers are for the tests alone. What a simulated run hardly calls is not
+# optimised there, which more than halves Clang's time for it.
+if(NOMAD_PROGRAMS AND (NOMAD_MUTANTS OR NOMAD_SANITIZE) AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT CMAKE_CXX_FLAGS MATCHES "-O0")
   nomad_targets_of(targets agent core/acl core/api core/artifact core/cloud core/consul core/cron core/drivers core/hcl core/jobspec
     core/adoption core/migration core/plugins core/telemetry core/template core/vault core/wire/csi io-real)
-  list(APPEND targets simulator_scenario)
+  list(APPEND targets simulator_rehearse simulator_scenario simulator_shards simulator_try)
   foreach(target IN LISTS targets)
     target_compile_options(${target} PRIVATE -O0)
   endforeach()
