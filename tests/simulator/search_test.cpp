@@ -169,6 +169,19 @@ RC_GTEST_PROP(SearchProperty, AnyNumbersAreAValidRun, ()) {
   RC_ASSERT(result.verdict == Verdict::held);
 }
 
+TEST(Search, ALateBootstrapHasTimeForItsFirstElection) {
+  const auto scenario = read_scenario(tests::source_dir() + "/scenarios/late.yaml",
+                                      "cluster: {servers: 3, clients: 0, config: {retry_interval: 50s}}\n"
+                                      "timeline: [{at: 0s, partition: 'server-1 | rest', for: 15s}]\n"
+                                      "until: 15s\n"
+                                      "settle: 2m\n");
+  for (std::uint64_t seed = 1; seed <= 5; ++seed) {
+    const RunResult result = run_once(scenario.value(), {.seed = seed});
+    EXPECT_EQ(result.verdict, Verdict::held) << seed;
+    EXPECT_GT(result.virtual_time, 1min) << seed;
+  }
+}
+
 // Faults at a rate, of which no choice may make more than a run can hold.
 const Scenario& at_rates() {
   static const Scenario scenario =

@@ -41,11 +41,14 @@ std::size_t Electable::supporters(const Round& round, NodeId server, TrueTime si
 
 std::optional<std::string> Electable::at_intervals(const Round& round) {
   const Cluster& cluster = round.cluster;
+  bool has_voters = false;
   for (NodeId node = 0; node < cluster.servers(); ++node) {
     const core::server::Server* const server = cluster.region_of(node) == region_ ? cluster.server(node) : nullptr;
     if (server == nullptr || server->raft() == nullptr) continue;
     if (server->is_leader() && health_.well_since(node, round.at)) led_at_ = round.at;
+    has_voters = has_voters || server->raft()->configuration().voters() != 0;
   }
+  if (!has_voters) led_at_ = round.at;  // no server can be elected before the bootstrap
   for (NodeId node = 0; node < cluster.servers(); ++node) {
     const core::server::Server* const server = cluster.region_of(node) == region_ ? cluster.server(node) : nullptr;
     if (server == nullptr || server->raft() == nullptr || cluster.has_left(node)) continue;
