@@ -229,6 +229,11 @@ std::expected<Plot, std::string> read_plot(const std::string& file, const Captur
   return out;
 }
 
+std::expected<Plot, std::string> load_plot(const std::string& file, const Capture& capture, const Replica& replica,
+                                           const JobReader& read_job) {
+  return read_plot(file, capture, replica, [&](const RunJob& run) { return read_job(run.file); });
+}
+
 void postpone(Scenario& scenario, Duration warm_up) {
   const auto move_span = [&](Span& span) { span = {span.low + warm_up, span.high + warm_up}; };
   const auto move_window = [&](auto& entry) {
