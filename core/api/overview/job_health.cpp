@@ -198,6 +198,8 @@ class Diagnosis {
       const GroupCounts& own = groups_[group.name];
       std::int64_t unplaced = std::max<std::int64_t>(0, queued - (job_.is_per_node() ? 0 : own.awaiting_replacement));
       if (has_given_up) unplaced = std::max(unplaced, group.count.value_or(0) - own.counted);
+      // Only replacements are missing, and none is tried any more: the reasons of the last attempt may no longer hold.
+      if (has_given_up && queued <= 0 && unplaced == 0 && own.awaiting_replacement > 0) continue;
       out_.unplaced += unplaced;
       const Shortage shortage{queued, unplaced, runs_nowhere, own.newest_index, own.lost};
       if (auto problem = unplaced_problem(call_, cluster_, job_, group, shortage)) {

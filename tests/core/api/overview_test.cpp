@@ -247,6 +247,30 @@ TEST_F(Overview, AFailedAllocationWhoseReplacementIsQueuedIsCountedOnce) {
   EXPECT_FALSE(health().at_pointer("/Problems/1").as_object().contains("Largest"));
 }
 
+TEST_F(Overview, AReplacementThatAFailedDeploymentGaveUpIsNotUnplaced) {
+  fill();
+  register_app();
+  place(model::ClientStatus::failed, crashed());
+  const auto job = view.held.job("default", "app");
+  const auto deployment = std::make_shared<model::Deployment>();
+  deployment->id = rng.uuid();
+  deployment->namespace_ = "default";
+  deployment->job_id = "app";
+  deployment->job_create_index = job->create_index;
+  deployment->status = model::DeploymentStatus::failed;
+  ASSERT_EQ(
+      apply(state::ApplyPlanResult{.eval_id = eval_id, .job = job, .time = now.wall, .deployment = deployment}).error,
+      "");
+  model::Evaluation eval = *view.held.eval(eval_id);
+  eval.status = model::EvalStatus::complete;
+  eval.failed_tg_allocs["g"].dimension_exhausted["memory"] = 1;
+  ASSERT_EQ(apply(state::UpdateEvals{{eval}, now.wall}).error, "");
+  const boost::json::value shown = health();
+  std::vector<std::string> kinds;
+  for (const auto& problem : shown.at("Problems").as_array()) kinds.emplace_back(problem.at("Kind").as_string());
+  EXPECT_THAT(kinds, testing::ElementsAre("crash-loop", "deployment-failed"));
+}
+
 TEST_F(Overview, AFailedAllocationIsForgottenWhenItsPlaceIsGoneOrTheJobIsStopped) {
   fill();
   register_app();
