@@ -55,6 +55,13 @@ TEST_F(LowerCount, KeepsTheStandInWhenTheCountRisesAgain) {
   EXPECT_EQ(of_release("a").at(2)->id, id);
 }
 
+TEST_F(LowerCount, KeepsTheStandInBesideTheCanaryOfALaterVersion) {
+  const std::string id = keep_only_the_last();
+  world.run(service(1, "b", 1, 1));
+  EXPECT_EQ(live(), "0:a 0:b 2:a");
+  EXPECT_EQ(of_release("a").at(1)->id, id);
+}
+
 TEST_F(LowerCount, DoesNotRescheduleAStandIn) {
   crash(keep_only_the_last());
   pass_time(31s);

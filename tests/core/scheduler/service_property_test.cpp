@@ -19,6 +19,7 @@ struct ServiceHistory : WebJob {
   static constexpr int nodes = 5;  // n0 is always ready
   model::Job job;
   int allowed_count = 0;  // a lower count applies only after the promotion
+  int instances = 0;      // at the last check, with stand-ins, which also stay until a promotion
   int highest_index = 0;  // that any version or its canaries could have
   int disconnect_kind = below(4);
 
@@ -47,7 +48,7 @@ struct ServiceHistory : WebJob {
     if (disconnect_kind == 1) disconnect.stop_on_client_after = 40s;
     if (disconnect_kind >= 2) disconnect.lost_after = 2min;
     disconnect.replace = disconnect_kind != 3;
-    allowed_count = std::max(allowed_count, count);
+    allowed_count = std::max({allowed_count, instances, count});
     highest_index = std::max(highest_index, count + group().update->canary - 1);
     world.run(job);
   }
@@ -122,6 +123,7 @@ struct ServiceHistory : WebJob {
     }
     RC_ASSERT(std::ssize(regular) - stand_ins <= allowed_count);
     RC_ASSERT(serving + stand_ins <= allowed_count);
+    instances = static_cast<int>(regular.size());
     RC_ASSERT(std::ssize(canaries) <= group().update->canary);
     if (!unpromoted) return;
     // Before the promotion, no allocation is stopped for the update.
