@@ -99,6 +99,9 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"left-before-import", "the state is restored from a snapshot"},
         Found{"lost-before-restore", "the state is restored from a snapshot"},
         Found{"dispatched-beside-unseen-peer", "dispatch gen-2 with token t3, 3 times concurrently"},
+        Found{"nodes-back-after-failed-deployment", "make client-1 eligible"},
+        Found{"up-between-rounds", "server-4 starts and joins"},
+        Found{"collected-after-restore", "the state is restored from a snapshot"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     Files disk;
     const auto file = parse_replay_file(

@@ -1,4 +1,6 @@
 // Who belongs to the cluster: leaving, being made to leave, joining.
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "simulator/drive/faults/director.hpp"
@@ -50,9 +52,9 @@ void Director::act(const Doing&, const Join& join) {
       if ((named || spare) && !cluster_.world().is_up(node)) who.push_back(node);
     }
     for (const NodeId node : choose({selector}, {}, false))
-      if (!cluster_.world().is_up(node)) who.push_back(node);
+      if (!cluster_.world().is_up(node) && std::ranges::count(who, node) == 0) who.push_back(node);
   }
-  start(who, "and joins");
+  start(who, who.size() == 1 ? "and joins" : "and join");
 }
 
 }  // namespace simulator

@@ -15,6 +15,7 @@ class Peers final : public Rule {
 
   Wrong saw(const Sight& sight) override {
     nodes_[sight.id] = sight.node;
+    up_at_[sight.node] = sight.at;  // it may be down again before the next round
     if (!sight.raft.is_leader() || sight.raft.term() < term_) return std::nullopt;
     const bool is_new_leader = std::exchange(term_, sight.raft.term()) != sight.raft.term();
     if (std::exchange(index_, sight.raft.configuration_index()) == sight.raft.configuration_index() && !is_new_leader)

@@ -23,10 +23,12 @@ std::optional<std::string> Woken::committed(const Commit& commit) {
   const auto* const garbage =
       commit.command == nullptr ? nullptr : core::base::get_if<core::state::DeleteEvals>(commit.command);
   if (garbage == nullptr || commit.before == nullptr) return std::nullopt;
+  // After a restore, the indexes of rows are ahead of the log's.
+  const std::uint64_t index = commit.entry.index.value + (commit.before->index() - commit.before->log_index());
   for (const std::string& id : garbage->alloc_ids)
     if (const auto alloc = commit.before->alloc(id);
         alloc && alloc->client_status != core::model::ClientStatus::complete)
-      collected_at_[alloc->job_id] = commit.entry.index.value;
+      collected_at_[alloc->job_id] = index;
   return std::nullopt;
 }
 
