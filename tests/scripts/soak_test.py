@@ -34,13 +34,13 @@ class SoakTest(checkout.TestCase):
     def test_each_part_gets_the_seed(self) -> None:
         self.assertIn("seed 42: properties PASSED, scenarios PASSED, fuzzers PASSED", self.soak(code=0))
         self.assertEqual(set(self.kept("ran").splitlines()[:2]),
-                         {"seed=42 --gtest_filter=Law.Holds", "seed=42 --gtest_filter=Law.IsCheckedInside"})
+                         {f"seed=42 noshrink=1 --gtest_filter=Law.{name}" for name in ("Holds", "IsCheckedInside")})
         self.assertNotIn("IsNoProperty", self.kept("ran"))
         self.assertIn("--seed 42 ", self.kept("scenarios.log"))
         self.assertEqual(self.kept("fuzzers.log"), "42\n")
 
     def test_a_property_that_fails_in_a_later_round_is_shown_with_its_seed(self) -> None:
-        self.program("build/release/bin/tests_law", f'{LIST}\n[ "$RC_PARAMS" = seed=43 ] && echo wrong && exit 1\n{PASS}')
+        self.program("build/release/bin/tests_law", f'{LIST}\n[ "${{RC_PARAMS% *}}" = seed=43 ] && echo wrong && exit 1\n{PASS}')
         output = self.run_here("scripts/soak", "1h", "--seed", "42", "--only", "properties", code=1)
         self.assertRegex(output, r"repeat: RC_PARAMS=seed=43 \S+/tests_law --gtest_filter=Law.Holds\n")
         self.assertEqual(self.kept("tests_law.Law.Holds.log"), "wrong\n")
