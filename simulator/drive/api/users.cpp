@@ -209,7 +209,9 @@ const Template& Users::draw_template(io_sim::Stream& chance) {
   std::erase_if(bindings_,
                 [&](const auto& one) { return !stays || api_model::has_word("unique index lock probe", one.first); });
   const auto below = [&](std::uint64_t bound) { return chance.below(bound); };
-  const Template& chosen = generated::Dice(below).by_weight(templates(), [&](const Template& one) {
+  generated::Dice dice(below);
+  const std::span<const Template> all = templates();
+  const Template& chosen = dice.by_weight(all, [&](const Template& one) {
     return stays ? one.feature == last_feature_ : std::ranges::count(plan_.features, one.feature) > 0;
   });
   last_feature_ = chosen.feature;
