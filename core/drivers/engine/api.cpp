@@ -84,14 +84,12 @@ bool succeeded(const Answer& answer) { return answer.error.empty() && answer.sta
 bool broke(const Answer& answer) { return !answer.error.empty(); }
 
 Cause cause_of(std::string_view message) {
-  static constexpr std::pair<std::string_view, Cause> words[] = {{"name is already in use", Cause::name_in_use},
-                                                                 {"port is already allocated", Cause::transient},
-                                                                 {"address already in use", Cause::transient},
-                                                                 {"device or resource busy", Cause::transient},
-                                                                 {"EOF", Cause::transient},
-                                                                 {"context deadline exceeded", Cause::transient},
-                                                                 {"image not known", Cause::image_gone},
-                                                                 {"uplicate mount point", Cause::duplicate_mount}};
+  static constexpr std::pair<std::string_view, Cause> words[] = {
+      {"name is already in use", Cause::name_in_use},  {"port is already allocated", Cause::transient},
+      {"address already in use", Cause::transient},    {"device or resource busy", Cause::transient},
+      {"o space left on device", Cause::transient},    {"EOF", Cause::transient},
+      {"context deadline exceeded", Cause::transient}, {"image not known", Cause::image_gone},
+      {"uplicate mount point", Cause::duplicate_mount}};
   if (message.contains("Error: image ") && message.contains(" not found")) return Cause::no_such_image;
   for (const auto& [text, cause] : words)
     if (message.contains(text)) return cause;

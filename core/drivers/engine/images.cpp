@@ -60,8 +60,8 @@ void Images::on_loaded(Turn& turn, const world::TaskKey& key, const Answer& answ
   // Archive errors are reported in the body of a successful response.
   PullProgress told{turn.now.instant};
   told.take(answer.body + '\n');
-  if (!succeeded(answer)) return refuse(key, reason(answer), broke(answer));
-  if (!told.error().empty()) return refuse(key, told.error(), false);
+  if (!succeeded(answer)) return refuse(key, reason(answer), passes(answer));
+  if (!told.error().empty()) return refuse(key, told.error(), cause_of(told.error()) == Cause::transient);
   look(turn, key, text_at(body_of(answer), "/Names/0"), &Images::on_fetched);
 }
 

@@ -233,6 +233,18 @@ TEST(Podman, TaskWaitsForTheOneThatItJoins) {
             R"(not started web (recoverable): cannot join task "db": the task is not running)");
 }
 
+TEST(Engines, AFullDiskLeavesTheTaskToItsRestartPolicy) {
+  for (const auto& [driver, config] :
+       {std::pair{"podman", ""}, std::pair{"docker", ""}, std::pair{"docker", R"("image":"a:1","load":"a.tar")"}}) {
+    Rig rig("{}", driver);
+    rig.run(job_of("", "db").order());  // pulls the image
+    rig.engine.hooks.is_disk_full = [] { return true; };
+    rig.run(job_of(config).order());
+    const std::string last = text_of(rig.news.back());
+    EXPECT_TRUE(last.starts_with("not started web (recoverable)") && last.contains("no space left")) << last;
+  }
+}
+
 // Both sockets connect to the same simulated engine.
 TEST(Podman, TaskIsFoundOnceAndKeptWhereTwoSocketsLeadToOneService) {
   Rig rig(two_sockets);
