@@ -69,6 +69,15 @@ TEST_F(ApiHistory, PermissionsAreJudgedInBothDirections) {
   EXPECT_EQ(broken_rule(), "ACCESS");
 }
 
+// In these histories, a token with only deregister-job tries to purge a job.
+TEST(ApiWorld, APurgeNeedsItsOwnCapability) {
+  for (const std::uint64_t seed : {204U, 2889U}) {
+    io_sim::Choices choices(seed);
+    const auto outcome = worlds::api_world.play(choices, worlds::api_world.default_steps, worlds::Detail::nothing);
+    ASSERT_FALSE(outcome.violation) << "seed " << seed << ": " << outcome.violation->what;
+  }
+}
+
 TEST(ApiWorld, GeneratedHistoriesHold) {
   std::map<std::string, std::uint64_t> reached;
   for (std::uint64_t seed = 1; seed <= 120; ++seed) {

@@ -123,9 +123,11 @@ Expected plan_job(Attempt& attempt) {
 }
 
 Expected stop_job(Attempt& attempt) {
+  const bool purges = attempt.call.parameter("purge") == "true";
+  if (purges && !attempt.guard(attempt.has("namespace:purge-job"))) return {403};
   JobEdit edit(attempt);
   if (edit.versions.empty()) return {200, parsed(R"({"JobModifyIndex":0,"EvalID":""})")};
-  if (attempt.call.parameter("purge") == "true") {
+  if (purges) {
     attempt.erase();
     attempt.event_type = "JobDeregistered";
   } else {
