@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/describe/hash.hpp"
 #include "core/server/leader/leader_role.hpp"
 #include "core/trust/authority.hpp"
 
@@ -12,6 +13,14 @@ namespace {
 constexpr Duration reconcile_interval = 60s;
 constexpr Duration third_voter_interval = 100ms;  // poll interval while a promotion is imminent
 constexpr std::uint32_t level_of_names = 2;       // the first feature level that can store the cluster name
+
+// Every leader must choose the same name, or one that crashed before its name was committed would return as a server
+// of another cluster. The IDs are random, and the index differs after a recovery with peers.json.
+std::string name_for(const raft::Raft& raft) {
+  std::string origin = std::to_string(raft.configuration_index().value);
+  for (const raft::Server& server : raft.configuration().servers) origin += ' ' + server.id;
+  return base::uuid_of(describe::hash_of(origin), describe::hash_of(origin + '/'));
+}
 
 }  // namespace
 
@@ -79,7 +88,7 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
   });
   // Name the cluster before any peer change. If the name is not committed, the next leader then names a cluster with
   // the same servers.
-  if (peers.cluster.empty() && leader_.knows(level_of_names)) return raft::NameCluster{leader_.rng().uuid()};
+  if (peers.cluster.empty() && leader_.knows(level_of_names)) return raft::NameCluster{name_for(replica_.raft())};
   std::optional<raft::ConfigurationChange> swapped;  // if two live servers swapped addresses, remove one first
   for (const auto& [id, member] : pool_->region_servers()) {
     const raft::Server* const peer = peers.find(id);
