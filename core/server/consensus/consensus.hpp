@@ -137,6 +137,8 @@ class Consensus {
                            Wish wish = Wish::of_a_user);
   /// What the servers of the region know has changed.
   void know(RegionLevel region, world::Effects& effects);
+  /// Writes files that Raft does not wait for. A failure is logged.
+  void write_aside(std::vector<world::DiskOp> ops, world::Effects& effects);
   /// What may be proposed: what all of them know, and what the log has held already.
   std::uint32_t level() const;
   raft::ProposalId change(Now now, raft::ConfigurationChange change, std::vector<Output>& out, world::Effects& effects);
@@ -176,7 +178,6 @@ class Consensus {
   bool may_deliver(const raft::ServerId& from, const raft::Message& message, std::vector<Output>& out,
                    world::Effects& effects);
   void write_log(world::Effects& effects);
-  void write_aside(std::vector<world::DiskOp> ops, world::Effects& effects);
   void tend(Now now, world::Effects& effects);
   void propose_gathered(Now now, std::vector<Output>& out, world::Effects& effects);
   void digest(Now now, std::vector<Snapshotting::Output> said, std::vector<Output>& out, world::Effects& effects);

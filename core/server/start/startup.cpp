@@ -115,6 +115,7 @@ void Startup::take_identity(Turn& turn, const world::DirectoryRead& read) {
   for (const world::FileContents& file : read.files) {
     if (file.name == identity_file) id_ = identity_of(file.bytes);
     if (file.name == log_marker) found_.had_log = true;
+    if (file.name == Levels::founders_file) found_.founders = file.bytes;
     if (file.name == Membership::keyring_file) found_.gossip.keyring = file.bytes;
   }
   if (!id_.empty() && !is_uuid(id_))
@@ -283,8 +284,8 @@ void Startup::finish(Turn& turn) {
                 rng_.fork());
   replica_.run(turn, &Consensus::recover, found_.log, found_.snapshots, recovery_);
   pool_.open(id_, found_.gossip, rng_.fork());
+  if (replica_.has_raft()) levels_.begin(turn, found_.founders);
   found_ = {};
-  if (replica_.has_raft()) levels_.update(turn);
 }
 
 }  // namespace core::server

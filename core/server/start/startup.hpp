@@ -37,7 +37,7 @@ class Startup {
     std::shared_ptr<Snapshotting::Loaded> loaded;  // takes the place of `snapshots`
     GossipFiles gossip;
     std::optional<std::string> peers, recovery;  // peers.json and recovery.json
-    std::string commit_mark;
+    std::string commit_mark, founders;
     std::string older_copy;  // why CommitWitness stopped this server the last time
   };
 
