@@ -102,6 +102,8 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"nodes-back-after-failed-deployment", "make client-1 eligible"},
         Found{"up-between-rounds", "server-4 starts and joins"},
         Found{"collected-after-restore", "the state is restored from a snapshot"},
+        Found{"watch-at-stale-server", "is no longer the leader"},
+        Found{"write-at-stalled-server", "client-2 is no longer the leader"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     Files disk;
     const auto file = parse_replay_file(

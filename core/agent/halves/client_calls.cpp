@@ -38,22 +38,35 @@ bool ClientCalls::work(Turn& turn) {
     reads_.erase(answer.call);
     const auto* const failure = base::get_if<wire::rpc::Failure>(&answer.body);
     const bool is_sent_away = is_list && failure != nullptr && code_of(*failure) == wire::rpc::FailureCode::no_leader;
+    note_answer(later, to, answer.body);
     client_.feed(later, client::Replied{id, std::move(answer.body)});
-    if (is_sent_away) abandon_reads(later, to);
+    if (is_sent_away) abandon_reads(later, to, "No cluster leader");
   };
   const wire::rpc::CallId sent = rpc_.call(turn, call.to, std::move(question), then);
-  if (is_read) reads_.emplace(sent, Read{call.call, call.to});
+  if (is_read || is_list) reads_.emplace(sent, Read{call.call, call.to});
   return true;
 }
 
-// A server that sends its clients away learns of no changes, so templates and DNS must not keep waiting there.
-void ClientCalls::abandon_reads(Turn& turn, const Address& server) {
+// A server that cannot reach the leader may not know it, and would hold blocking queries for minutes on a stale state.
+// They follow the client once another server has proved to work.
+void ClientCalls::note_answer(Turn& turn, const Address& server, const wire::rpc::Body& answer) {
+  using enum wire::rpc::FailureCode;
+  if (const auto* const failure = base::get_if<wire::rpc::Failure>(&answer)) {
+    const auto code = code_of(*failure);
+    if (code == no_leader || code == unavailable || code == timed_out) failing_.insert(server);
+  } else if (base::holds_alternative<wire::rpc::NodeHeard>(answer)) {
+    for (const Address& other : std::exchange(failing_, {}))
+      if (other != server) abandon_reads(turn, other, "rpc error: switched to another server");
+  }
+}
+
+// The client, its templates and DNS must not keep waiting at a server that learns of no changes.
+void ClientCalls::abandon_reads(Turn& turn, const Address& server, const char* reason) {
   for (const auto& [sent, read] : std::map(reads_)) {
     if (read.server != server) continue;
     reads_.erase(sent);
     rpc_.cancel(turn, sent);
-    client_.feed(
-        turn, client::Replied{read.call, wire::rpc::Failure{"No cluster leader", wire::rpc::FailureCode::no_leader}});
+    client_.feed(turn, client::Replied{read.call, wire::rpc::Failure{reason, wire::rpc::FailureCode::no_leader}});
   }
 }
 

@@ -2,6 +2,9 @@
 // called like any other. The client gets one Replied event per call.
 #pragma once
 
+#include <map>
+#include <set>
+
 #include "core/agent/halves/client_half.hpp"
 #include "core/agent/halves/server_half.hpp"
 #include "core/agent/rpc/rpc.hpp"
@@ -22,11 +25,13 @@ class ClientCalls {
     Address server;
   };
 
-  void abandon_reads(Turn& turn, const Address& server);
+  void note_answer(Turn& turn, const Address& server, const wire::rpc::Body& answer);
+  void abandon_reads(Turn& turn, const Address& server, const char* reason);
 
   ClientHalf& client_;
   Rpc& rpc_;
-  std::map<wire::rpc::CallId, Read> reads_;  // pending API reads
+  std::map<wire::rpc::CallId, Read> reads_;  // pending API reads and allocation lists
+  std::set<Address> failing_;                // servers that have failed a call since the last successful heartbeat
 };
 
 }  // namespace core::agent

@@ -12,6 +12,7 @@ namespace core::agent {
 namespace {
 
 constexpr Duration answer_grace = 1s;       // time for a former leader to report a write's result
+constexpr Duration longest_write = 1500ms;  // then the server counts as stalled
 constexpr std::size_t frame_overhead = 64;  // estimated overhead in bytes, per frame and per header
 
 std::size_t frame_bytes_of(const api::Request& request) {
@@ -90,6 +91,12 @@ bool Forwarder::forward(Turn& turn, ApiRequest request, const Target& target, Fa
   return true;
 }
 
+bool Forwarder::is_stalled(Instant now, const Address& server) const {
+  return std::ranges::any_of(forwarded_, [&](const auto& one) {
+    return one.second.write_to == server && one.second.sent_at + longest_write <= now;
+  });
+}
+
 // Each write needs its own ping, because the server may have died after replying to an earlier one.
 void Forwarder::ping(Turn& turn, Forwarded forwarded, const Target& target) {
   const auto then = [this, target](Turn& later, RpcAnswer& answer) {
@@ -114,6 +121,8 @@ void Forwarder::send(Turn& turn, Forwarded forwarded, const Target& target) {
   const wire::rpc::CallId call = target.server ? rpc_.call(turn, *target.server, std::move(question), then)
                                                : rpc_.call_back(turn, target.node, std::move(question), then);
   forwarded.is_sent = true;
+  forwarded.sent_at = turn.now.instant;
+  if (!is_repeatable(request) && time_at_server(request, waits) == Duration{}) forwarded.write_to = target.server;
   forwarded_.emplace(call, std::move(forwarded));
 }
 

@@ -39,6 +39,8 @@ class Forwarder {
 
   /// Replies with an error and returns false if the request does not fit in one frame.
   bool forward(Turn& turn, ApiRequest request, const Target& target, Failed failed);
+  /// Whether `server` has held a write for much longer than writes take.
+  bool is_stalled(Instant now, const Address& server) const;
 
   using Hooks = parts::Hooks<parts::Timer, CallerSent, CallersLeft, LeaderChanged>;
   void on(Turn& turn, const CallerSent& sent);
@@ -58,6 +60,8 @@ class Forwarder {
     bool is_paced = false;                  // whether the caller's messages must be relayed to the target
     bool is_upload = false;                 // the body is being sent in parts, and the last reply is the response
     api::Answer gathered{};                 // the buffered response for a local caller
+    std::optional<Address> write_to{};      // the server, if this is a write that it should answer at once
+    Instant sent_at{};
   };
 
   void ping(Turn& turn, Forwarded forwarded, const Target& target);

@@ -31,8 +31,12 @@ void NextHop::on(Turn& turn, const Routed<api::ToLeader>& routed) {
   // ready.
   if (must_forward && request.hops >= max_hops) return replies_.fail(turn, request.caller, 500, "No cluster leader");
   if (!server_) {
-    if (const auto to = known_servers_.at(0)) return to_server(turn, std::move(request), *to);
-    return replies_.fail(turn, request.caller, 500, "No known servers");
+    const auto to = known_servers_.at(0);
+    if (!to) return replies_.fail(turn, request.caller, 500, "No known servers");
+    // A server may answer pings but not reach the leader, and the client would notice only at its next heartbeat.
+    if (forwarder_.is_stalled(turn.now.instant, *to))
+      return send(turn, std::move(request), {.server = known_servers_.at(1).value_or(*to)}, 0);
+    return to_server(turn, std::move(request), *to);
   }
   if (must_forward) return send(turn, std::move(request), {.server = leader, .is_leader = true}, 1);
   if (held_.can_hold(turn.now, request)) return held_.until_leader(turn.now, std::move(request));
