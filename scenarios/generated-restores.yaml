@@ -11,4 +11,5 @@ timeline:
   - {at: 81s, operator: operator snapshot save a.snap, on: leader, may_fail: true}  # in case that server was cut off
   - {at: 82s..130s, operator: operator snapshot restore a.snap}
   - {at: 81.5s, operator: operator snapshot save -stale a.snap, may_fail: true}  # in case there is no quorum
+  - {every: 4s, from: 82s, to: 130s, operator: operator snapshot save -stale a.snap, may_fail: true}  # or the only server was off
 require: [a saved state was restored]
