@@ -334,10 +334,34 @@ std::optional<std::string> wrong_environment(const io_sim::Host& host, const cor
   return std::nullopt;
 }
 
+std::optional<Violation> TaskEnvironment::client_handled(const Handled& step) {
+  if (cluster_ == nullptr) return std::nullopt;
+  for (const core::world::Effect& effect : step.effects) {
+    const auto* const line = core::base::get_if<core::world::Logged>(&effect);
+    if (line == nullptr || line->message != "Task event") continue;
+    const auto field = [&](std::string_view name) {
+      const auto found = std::ranges::find(line->fields, name, &core::world::LogField::key);
+      return found == line->fields.end() ? std::string() : found->value;
+    };
+    const core::world::TaskKey key{field("alloc_id"), field("task")};
+    if (field("type") != "Driver")
+      given_to_driver_.erase(key);
+    else if (const auto* const alloc = cluster_->agent(step.node)->client()->alloc(key.alloc_id))
+      given_to_driver_.try_emplace(key, alloc->job);
+  }
+  return std::nullopt;
+}
+
 std::optional<Violation> TaskEnvironment::task_launching(const TaskLaunch& start) {
   if (start.alloc == nullptr) return std::nullopt;
   const core::model::Node& node = start.cluster.agent(start.node)->client()->node();
-  const Wrong wrong = wrong_environment(start.cluster.world().host(start.node), node, *start.alloc, start.launch);
+  const io_sim::Host& host = start.cluster.world().host(start.node);
+  Wrong wrong = wrong_environment(host, node, *start.alloc, start.launch);
+  if (const auto given = given_to_driver_.find(start.launch.key); wrong && given != given_to_driver_.end()) {
+    model::Allocation earlier = *start.alloc;
+    earlier.job = given->second;
+    wrong = wrong_environment(host, node, earlier, start.launch);
+  }
   if (!wrong) return std::nullopt;
   return Violation{"ENV", start.at, *wrong, start.node};
 }

@@ -5,9 +5,12 @@
 // /etc/resolv.conf are correct.
 //
 // The rules are implemented independently of core/client. Values that may have changed since the task was prepared
-// (node metadata, templates with inputs) are not checked.
+// (node metadata, templates with inputs) are not checked. A task whose image is downloaded may match the job as it was
+// when the download began: its driver has the environment by then, as if the task were running.
 #pragma once
 
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -24,7 +27,16 @@ std::optional<std::string> wrong_environment(const io_sim::Host& host, const cor
 
 class TaskEnvironment final : public Rule {
  public:
+  TaskEnvironment() = default;
+  explicit TaskEnvironment(const Cluster& cluster) : cluster_(&cluster) {}
+
+  std::optional<Violation> client_handled(const Handled& step) override;
   std::optional<Violation> task_launching(const TaskLaunch& start) override;
+
+ private:
+  const Cluster* cluster_ = nullptr;
+  // For tasks whose latest events come from their driver: the job at the first of those events.
+  std::map<core::world::TaskKey, std::shared_ptr<const core::model::Job>> given_to_driver_;
 };
 
 }  // namespace simulator::checkers

@@ -198,7 +198,7 @@ constexpr RuleRow cluster_rows[] = {
     {"MESH", "Tasks and proxies have their Consul tokens, sockets and bootstrap files.", Scope::region,
      rule_from<Mesh, &RuleSetup::region, &RuleSetup::coverage>},
     {"ENV", "Tasks get the specified variables, arguments, user, network, ports and names.", Scope::region,
-     rule_from<TaskEnvironment>},
+     rule_from<TaskEnvironment, &RuleSetup::cluster>},
     {"EXCLUSIVE", "No device is used by two processes at once, and a process gets exactly its task's devices.",
      Scope::region, [](RuleSetup& setup) { return make_device_users(*setup.cluster, *setup.coverage); }},
     {"PLUGINS",
