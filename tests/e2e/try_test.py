@@ -140,7 +140,10 @@ class Blames(Trying):
         quick, slow = ({one["step"]: one["outage_seconds"] for one in answer["findings"]} for answer in (
             self.assert_blames(job(count=1, group=CHECKED), 1, expected, "--start-time", time) for time in ("3s", "23s")))
         self.assertAlmostEqual(slow["update"] - quick["update"], 20, delta=0.5)
-        self.assertGreater(quick["lost node"], quick["drain"] + 10)
+        # The heartbeat's grace period, and the start. The replacement's node may have the image already.
+        self.assertGreater(quick["lost node"], 10 + 3)
+        self.assertGreater(slow["lost node"], 10 + 23)
+        self.assertLess(quick["drain"], 10)
 
     def test_the_remedy_for_one_instance_works(self):
         overlap = block("update", start_before_stop=True) + block("migrate", start_before_stop=True)
