@@ -105,6 +105,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"watch-at-stale-server", "is no longer the leader"},
         Found{"write-at-stalled-server", "client-2 is no longer the leader"},
         Found{"updated-during-download", "5 allocations updated in place"},
+        Found{"node-ready-behind-result", "the state is restored from a snapshot"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     Files disk;
     const auto file = parse_replay_file(

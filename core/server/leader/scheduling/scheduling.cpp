@@ -308,7 +308,7 @@ bool Scheduling::is_overdue(std::uint64_t run) {
 }
 
 void Scheduling::take_step(Now now, std::uint64_t run, scheduler::Step step, Effects& effects) {
-  if (is_overdue(run)) return schedule(now, effects);
+  if (is_overdue(run)) return;
   Run& work = runs_.at(run);
   if (auto* submit = base::get_if<scheduler::Submit>(&step)) {
     if (plan_queue_.size() >= max_plan_queue) return abandon(now, run, effects);
@@ -321,8 +321,9 @@ void Scheduling::take_step(Now now, std::uint64_t run, scheduler::Step step, Eff
     plan_queue_.emplace(-work.plan.priority, ++plan_order_, run);
     return apply_next_plan(now, effects);
   }
-  // This server applies before it answers, so its own state is always new enough to plan again.
-  if (base::holds_alternative<scheduler::Replan>(step)) return compute_plan(now, run, effects);
+  // This server applies before it answers, so its state is new enough to plan again. That is left to schedule(),
+  // because the broker may not have the evaluations of the latest entries yet.
+  if (base::holds_alternative<scheduler::Replan>(step)) return held_runs_.push_back(run);
   finish(now, run, std::move(base::get<scheduler::Finish>(step).evals), effects);
 }
 
@@ -438,7 +439,6 @@ void Scheduling::finish(Now now, std::uint64_t run, std::vector<model::Evaluatio
     if (!outcome.is_applied()) return nack(at, delivery, out);
     times_.acknowledged(at.instant, delivery);
     cancel(at, broker_.ack(at, delivery.eval.id, delivery.token), superseded, out);
-    schedule(at, out);
   };
   results_.store(now, std::move(result), std::move(then), effects);
 }
