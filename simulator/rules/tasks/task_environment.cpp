@@ -338,11 +338,12 @@ std::optional<Violation> TaskEnvironment::client_handled(const Handled& step) {
   if (cluster_ == nullptr) return std::nullopt;
   for (const core::world::Effect& effect : step.effects) {
     const auto* const line = core::base::get_if<core::world::Logged>(&effect);
-    if (line == nullptr || line->message != "Task event") continue;
+    if (line == nullptr) continue;
     const auto field = [&](std::string_view name) {
       const auto found = std::ranges::find(line->fields, name, &core::world::LogField::key);
       return found == line->fields.end() ? std::string() : found->value;
     };
+    if (field("type").empty()) continue;  // of a task's log lines, only its events have a type
     const core::world::TaskKey key{field("alloc_id"), field("task")};
     if (field("type") != "Driver")
       given_to_driver_.erase(key);
