@@ -9,6 +9,7 @@
 #include "core/scheduler/scheduler.hpp"
 #include "core/server/leader/scheduling/brief_plans.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
+#include "core/server/leader/scheduling/planning.hpp"
 #include "core/server/requests/dry_run.hpp"
 #include "core/state/gates.hpp"
 #include "core/state/shortlists.hpp"
@@ -54,39 +55,6 @@ bool is_of_waiting_update(const state::State& state, const model::Evaluation& ev
   const auto gate = state.row<state::JobGates>(state::job_key(eval.namespace_, eval.job_id));
   return gate != nullptr && gate->update != nullptr && gate->eval_id == eval.id;
 }
-
-// One pass of the scheduler, to be run on any thread.
-class Planning final : public world::Work {
- public:
-  Planning(state::State snapshot, model::Evaluation eval, Rng rng, WallTime now, scheduler::Config config,
-           scheduler::NodeView nodes)
-      : snapshot_(std::move(snapshot)),
-        eval_(std::move(eval)),
-        rng_(rng),
-        now_(now),
-        config_(config),
-        nodes_(std::move(nodes)) {}
-  void run() override {
-    scheduled_ = scheduler::plan(snapshot_, eval_, rng_, now_, config_, nodes_);
-    snapshot_ = {};  // while it lives, each write copies the nodes on its path
-    // These are cheaper to copy, encode and free on the event loop.
-    for (model::Allocation& placed : scheduled_.plan.placements) {
-      placed.metrics.pack();
-      placed.allocated_resources.share();
-    }
-  }
-  scheduler::NodeView take_nodes() { return std::move(nodes_); }
-  scheduler::Scheduled take() { return std::move(scheduled_); }
-
- private:
-  state::State snapshot_;
-  model::Evaluation eval_;
-  Rng rng_;
-  WallTime now_;
-  scheduler::Config config_;
-  scheduler::NodeView nodes_;
-  scheduler::Scheduled scheduled_;
-};
 
 }  // namespace
 
@@ -217,7 +185,8 @@ void Scheduling::take(Now now, const state::Ref<model::Evaluation>& eval, Effect
            fmt::format("existing blocked evaluation exists for job \"{}\"", blocked.duplicate->job_id), effects);
 }
 
-// System jobs go first on a node that becomes available, because other jobs could fill it and they can use no other.
+// System jobs go first on a node that becomes available or whose client has ended their allocation, because other jobs
+// could fill it and they can use no other.
 void Scheduling::enqueue(Now now, const model::Evaluation& eval) {
   if (state::is_gated(leader_.state(), eval)) return;
   broker_.enqueue(now, eval);
@@ -226,7 +195,8 @@ void Scheduling::enqueue(Now now, const model::Evaluation& eval) {
       !leader_.config().schedulers.take(eval.type))
     return;
   const auto node = leader_.state().node(eval.node_id);
-  if (node != nullptr && node->ready()) broker_.give_precedence(now, eval.id);
+  if ((node != nullptr && node->ready()) || eval.triggered_by == model::EvalTrigger::alloc_failure)
+    broker_.give_precedence(now, eval.id);
 }
 
 // A plan and the end of a node may both be under way at once, and neither then knows of the other: the evaluations
@@ -271,6 +241,8 @@ void Scheduling::schedule(Now now, Effects& effects) {
 void Scheduling::compute_plan(Now now, std::uint64_t run, Effects& effects) {
   const scheduler::Attempt& attempt = *runs_.at(run).attempt;
   if (broker_.holds_back(now, attempt.eval())) return held_runs_.push_back(run);
+  // The plan of an overdue run may still commit. Planning without it would place the same allocations again.
+  if (applying_plan_ == std::pair{attempt.eval().namespace_, attempt.eval().job_id}) return held_runs_.push_back(run);
   const world::ComputeToken token = leader_.next_computation();
   const scheduler::Config config =
       scheduler_config_for(leader_.state(), attempt.eval(), leader_.knows(level_of_deployments));
@@ -384,7 +356,7 @@ void Scheduling::apply_next_plan(Now now, Effects& effects) {
       plan_done(now, run, result, effects);
       continue;
     }
-    applying_plan_ = true;
+    applying_plan_.emplace(found->second.delivery.eval.namespace_, found->second.delivery.eval.job_id);
     state::ApplyPlanResult command{plan.eval_id, plan.job, result.stops, result.placements, {}, now.wall};
     command.preemption_evals = evaluations_of_preempted(now, result.placements);
     command.claims_by_instance = scheduler::claims_by_instance(plan.job.get(), result.placements);
@@ -395,7 +367,7 @@ void Scheduling::apply_next_plan(Now now, Effects& effects) {
     const auto then = [this, run, now, done](Now at, const Outcome& outcome, Effects& out) {
       if (!outcome.is_applied()) {
         abandon(at, run, out);
-        applying_plan_ = false;
+        applying_plan_.reset();
         return apply_next_plan(at, out);
       }
       times_.plan_applied(at.instant - now.instant);
@@ -424,7 +396,7 @@ std::vector<model::Evaluation> Scheduling::evaluations_of_preempted(Now now,
 }
 
 void Scheduling::plan_done(Now now, std::uint64_t run, const model::PlanResult& result, Effects& effects) {
-  applying_plan_ = false;
+  applying_plan_.reset();
   if (const auto found = runs_.find(run); found != runs_.end()) {
     times_.plan_answered(now.instant - found->second.submitted);
     take_step(now, run, found->second.attempt->answered(result, leader_.rng(), now.wall), effects);

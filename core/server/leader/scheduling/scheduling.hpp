@@ -95,7 +95,7 @@ class Scheduling : public Duty {
   Now last_now_;
 
   std::map<std::uint64_t, Run> runs_;
-  std::vector<std::uint64_t> held_runs_;  // wait for system jobs before they plan again, and occupy no worker
+  std::vector<std::uint64_t> held_runs_;  // wait before they plan, and occupy no worker
   std::uint64_t last_run_ = 0;
   std::map<world::ComputeToken, std::pair<std::uint64_t, std::shared_ptr<world::Work>>> computing_;
   // The node views of finished computations are kept for reuse, newest last. Their number is limited, because each
@@ -106,7 +106,7 @@ class Scheduling : public Duty {
   // (priority, arrival order, run ID), highest priority first
   std::set<std::tuple<std::int32_t, std::uint64_t, std::uint64_t>> plan_queue_;
   std::uint64_t plan_order_ = 0;
-  bool applying_plan_ = false;
+  std::optional<std::pair<std::string, std::string>> applying_plan_;  // the namespace and ID of its job
 };
 
 }  // namespace core::server
