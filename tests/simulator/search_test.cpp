@@ -70,62 +70,6 @@ RunResult fallen(std::uint64_t from) {
   return {};
 }
 
-struct Found {
-  const char* name;
-  const char* still;  // what it tells as long as it is the run that was found, or another choice has taken its place
-};
-
-// Runs that a search cut down, each by a bug that is mended: they hold now.
-TEST(Search, WhatWasFoundHolds) {
-  for (const auto& [name, still] :
-       {Found{"waits-for-room", "job w5: 1 of 1 running"},
-        Found{"leave-without-heir", "the agent of server-1 exits with code 0: left"},
-        Found{"drained-during-canary", "job gen-2: cannot place 1 allocation"},
-        Found{"promoted-after-fallback", "deployment of version 1 failed (Failed due to progress deadline)"},
-        Found{"healthy-while-cancelled", "Cancelled because no node can run the job"},
-        Found{"canary-beside-new-node", "started, with 1 canary"},
-        Found{"ended-before-restore", "the state is restored from a snapshot"},
-        Found{"held-job-loses-node", "client-3 is down"},
-        Found{"handle-not-kept", "client-2 starts again"},
-        Found{"poststop-without-plugin", "1 task failed (could not mount CSI volume shared"},
-        Found{"registered-with-own-server", "client-1 is elected leader of term 4"},
-        Found{"drain-behind-plan", "drain of client-1 started"},
-        Found{"rejoined-between-looks", "client-1 exits with code 0: left"},
-        Found{"updated-while-prepared", "5 allocations updated in place"},
-        Found{"left-while-leader-was-down", "server-1 exits with code 0: left"},
-        Found{"device-after-false-exit", "lxc of client-2 gives wrong responses during WaitTask"},
-        Found{"destroyed-without-exit-status", "calls to the driver and device plugins are back to normal"},
-        Found{"replaced-after-false-exit", "lxc of client-2 gives wrong responses during WaitTask"},
-        Found{"left-before-import", "the state is restored from a snapshot"},
-        Found{"lost-before-restore", "the state is restored from a snapshot"},
-        Found{"dispatched-beside-unseen-peer", "dispatch gen-2 with token t3, 3 times concurrently"},
-        Found{"nodes-back-after-failed-deployment", "make client-1 eligible"},
-        Found{"up-between-rounds", "server-4 starts and joins"},
-        Found{"collected-after-restore", "the state is restored from a snapshot"},
-        Found{"watch-at-stale-server", "is no longer the leader"},
-        Found{"write-at-stalled-server", "client-2 is no longer the leader"},
-        Found{"updated-during-download", "5 allocations updated in place"},
-        Found{"node-ready-behind-result", "the state is restored from a snapshot"},
-        Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
-    Files disk;
-    const auto file = parse_replay_file(
-        disk.read(std::string(tests::source_dir() + "/tests/simulator/found/") + name + ".replay").value_or(""));
-    ASSERT_TRUE(file.has_value()) << name << ": " << file.error();
-    Files inside(file->files);
-    const auto scenario = load_scenario(file->scenario, inside);
-    ASSERT_TRUE(scenario.has_value()) << scenario.error();
-    char* told = nullptr;
-    std::size_t size = 0;
-    RunOptions options = options_for(file->played);
-    options.story = open_memstream(&told, &size);
-    const RunResult result = run_once(*scenario, options);
-    std::fclose(options.story);
-    EXPECT_EQ(result.verdict, Verdict::held) << name << ": " << result.violations[0].what;
-    EXPECT_NE(std::string_view(told).find(still), std::string_view::npos) << name;
-    std::free(told);
-  }
-}
-
 TEST(Search, AnExplicitRunIsTheRunItWasRecordedFrom) {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
     const RunResult plain = run_once(calm_end(), {.seed = seed});

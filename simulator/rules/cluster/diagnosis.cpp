@@ -12,6 +12,7 @@
 
 #include "simulator/rules/api/values.hpp"
 #include "simulator/rules/checker.hpp"
+#include "simulator/rules/jobs/room.hpp"
 
 namespace simulator::checkers {
 namespace {
@@ -222,6 +223,19 @@ class DiagnosisRule final : public Rule {
     if (!has_ready_node) without_nodes_at_ = cluster_.world().now();
   }
 
+  // Other jobs can fill every node, and a replacement then has a second, real problem.
+  bool are_nodes_full(const core::model::Job& job) const {
+    bool has_room = false;
+    asked_.state.nodes("", [&](const auto& node) {
+      promises::Amount needed = promises::needs_of(job.task_groups[0], *node);
+      for (const auto& other : promises::Outlook{asked_.state}.of_node(node->id))
+        needed += promises::needs_of(promises::spec_of(*other), *node);
+      has_room = node->ready() && needed.is_within(promises::capacity_of(*node));
+      return !has_room;
+    });
+    return !has_room;
+  }
+
   Wrong judge_broken(const core::model::Job& job, const JobAllocs& allocs, const Shown& row) {
     const std::string kinds = injected(job, "sim_kinds");
     const std::string fields = injected(job, "sim_fields");
@@ -236,7 +250,9 @@ class DiagnosisRule final : public Rule {
     const std::string cause = text_at(*problem, "CauseID");
     // An earlier fault of a node may have failed the deployment.
     for (const Shown& other : items_at(row, "Problems")) {
-      const bool lacked_nodes = text_at(other, "Kind") == "unplaced" && without_nodes_at_ >= asked_.at - settling_time;
+      const bool lacked_nodes =
+          text_at(other, "Kind") == "unplaced" &&
+          (without_nodes_at_ >= asked_.at - settling_time || (kinds != "unplaced" && are_nodes_full(job)));
       if (text_at(other, "CauseID") != cause && !lacked_nodes && are_undisturbed(allocs, age))
         return has + " and no other defect";
     }

@@ -170,7 +170,7 @@ class Availability final : public Promise {
       return is_in_service && !(decided.server_terminal() && decided.index() >= group.count());
     // The leader orders its marks, turns and plans, so it cannot have missed one. An operator's stop can overtake them.
     const bool is_taken = is_moved_by_hand(alloc) || is_stranded(change.before, alloc.id)
-                              ? is_marked(alloc)
+                              ? is_migrating(alloc) || decided.desired_transition.has_restart_turn()
                               : is_marked(decided) || (later != nullptr && is_marked(*later));
     if (decided.server_terminal() || is_taken || awaits_its_stop(change.after, decided) ||
         (cause == Cause::migration && !health_of(alloc)))
