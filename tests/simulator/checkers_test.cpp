@@ -282,6 +282,23 @@ TEST(Mono, AMatchIndexThatGoesBackFalls) {
   EXPECT_NE(fallen(checker, *after), "");
 }
 
+// The replay of a recording looks only when the log changes, so it may never see the leader without the peer.
+TEST(Mono, APeerThatIsRemovedAndAddedAgainStartsOver) {
+  MadeUpServer leader(0, {"id-0", "id-1"});
+  leader.lead();
+  leader.hear("id-1", raft::AppendEntriesReply{.term = leader.raft().term(), .success = true, .match = {2}});
+  leader.propose({raft::ProposalId{1}, raft::RemoveServer{"id-1"}});
+  leader.look_up();
+  leader.persist();
+  Mono checker(1);
+  EXPECT_EQ(fallen(checker, leader), "");
+  for (int i = 0; i < 100 && !leader.raft().progress().empty(); ++i) leader.wake();
+  leader.propose({raft::ProposalId{2}, raft::AddNonvoter{"id-1", "id-1:4647"}});
+  ASSERT_EQ(leader.raft().progress().size(), 1U);
+  ASSERT_EQ(leader.raft().progress()[0].match().value, 0U);
+  EXPECT_EQ(fallen(checker, leader), "");
+}
+
 TEST(Mono, AGuessThatGoesBackForNoMoreThanABrokenConnectionFalls) {
   const auto leader_that_guesses = [](std::vector<std::uint64_t> terms) {
     auto server = std::make_unique<MadeUpServer>(0, std::vector<std::string>{"id-0", "id-1", "id-2"});

@@ -52,6 +52,11 @@ class MadeUpServer {
   void hear(const std::string& from, core::raft::Message message) {
     handle(core::raft::MessageReceived{from, std::move(message)});
   }
+  void propose(const core::raft::ConfigurationProposed& change) { handle(change); }
+  void wake() {
+    now_ = std::max(now_, raft_->deadline());
+    handle(core::raft::Woken{});
+  }
   void look_up() { handle(core::raft::Woken{}); }
   void persist() { handle(core::raft::Persisted{sequence_}); }
 
@@ -65,10 +70,6 @@ class MadeUpServer {
   HandOver hand_over;
 
  private:
-  void wake() {
-    now_ = std::max(now_, raft_->deadline());
-    handle(core::raft::Woken{});
-  }
   void handle(const core::raft::Event& event) {
     if (const auto* heard = core::base::get_if<core::raft::MessageReceived>(&event);
         heard != nullptr && heard->from == id_)

@@ -39,7 +39,8 @@ Wrong Mono::of_followers(Seen& seen, const View& view) {
   seen.led = raft.term();
   for (const core::raft::Progress& peer : raft.progress()) {
     const auto at = seen.followers.try_emplace(peer.id).first;
-    const Seen::Follower before = std::exchange(at->second, {peer.match(), peer.next()});
+    const Seen::Follower before = std::exchange(at->second, {peer.match(), peer.next(), peer.leaving()});
+    if (before.is_leaving && !peer.leaving()) continue;  // it may have been dropped between the two views
     if (peer.match() < before.match)
       return fmt::format("{} lowered the match index of {} from {} to {}", view.name, peer.id.get(), before.match.value,
                          peer.match().value);

@@ -32,6 +32,7 @@ class Mono {
     struct Follower {
       core::raft::Index match;
       core::raft::Index next;
+      bool is_leaving = false;
     };
     std::map<core::raft::ServerId, Follower> followers;
   };
