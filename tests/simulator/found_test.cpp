@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "simulator/search/keep.hpp"
+#include "simulator/tools/commands/replay_input.hpp"
 #include "tests/support/paths.hpp"
 
 namespace simulator::search {
@@ -48,19 +49,15 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"node-ready-behind-result", "the state is restored from a snapshot"},
         Found{"broken-job-on-full-nodes", "job gen-broken-4: cannot place 1 allocation"},
         Found{"turn-after-refused-stop", "refused: No cluster leader"},
+        Found{"lost-before-its-verdict", "version 1: stop, lost (alloc is lost since its node is down)"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
-    Files disk;
-    const auto file = parse_replay_file(
-        disk.read(std::string(tests::source_dir() + "/tests/simulator/found/") + name + ".replay").value_or(""));
-    ASSERT_TRUE(file.has_value()) << name << ": " << file.error();
-    Files inside(file->files);
-    const auto scenario = load_scenario(file->scenario, inside);
-    ASSERT_TRUE(scenario.has_value()) << scenario.error();
+    const auto input = commands::read_replay_input(tests::source_dir() + "/tests/simulator/found/" + name + ".replay");
+    ASSERT_TRUE(input.has_value()) << input.error();
     char* told = nullptr;
     std::size_t size = 0;
-    RunOptions options = options_for(file->played);
+    RunOptions options = options_for(input->file.played);
     options.story = open_memstream(&told, &size);
-    const RunResult result = run_once(*scenario, options);
+    const RunResult result = input->subject().run(options);
     std::fclose(options.story);
     EXPECT_EQ(result.verdict, Verdict::held) << name << ": " << result.violations[0].what;
     EXPECT_NE(std::string_view(told).find(still), std::string_view::npos) << name;

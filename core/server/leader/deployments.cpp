@@ -101,10 +101,11 @@ void Deployments::applied(Now now, const state::Command& command, const state::A
   for (const state::Touched& row : result.touched) {
     if (row.table == state::Table::deployments) look_at(row.key, now.instant + gathering_window);
     if (row.table != state::Table::allocs || setbacks_.empty()) continue;
-    // The deployment's row does not change when a healthy allocation stops or returns, or when one fails without a
+    // The deployment's row does not change when a healthy allocation stops or returns, or when one ends without a
     // health status.
     const auto alloc = leader_.state().alloc(row.key);
-    if (alloc != nullptr && setbacks_.contains(alloc->deployment_id) && health_of(*alloc).has_value())
+    if (alloc != nullptr && setbacks_.contains(alloc->deployment_id) &&
+        (health_of(*alloc).has_value() || alloc->server_terminal()))
       look_at(alloc->deployment_id, now.instant + gathering_window);
   }
 }
@@ -228,7 +229,11 @@ Deployments::Sight Deployments::sight_of(Now now, const model::Deployment& deplo
   leader_.state().allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
     const auto group = deployment.task_groups.find(alloc->task_group);
     const auto healthy = health_of(*alloc);
-    if (alloc->deployment_id != deployment.id || group == deployment.task_groups.end() || !healthy) return true;
+    if (alloc->deployment_id != deployment.id || group == deployment.task_groups.end()) return true;
+    // The plan that stopped it still waited for its health, so only another evaluation can complete the deployment.
+    if (alloc->server_terminal() && group->second.is_done() && healthy != true)
+      sight.healthy_since = std::max(sight.healthy_since, alloc->modify_index);
+    if (!healthy) return true;
     if (*healthy) {
       sight.healthy_since = std::max(sight.healthy_since, alloc->deployment_status->modify_index);
       // The scheduler replaces fewer allocations while a task waits to restart, so it needs an evaluation after the
