@@ -62,9 +62,9 @@ const Scenario& hasty_end() {
 }
 
 // The first seed from `from` on that falls.
-RunResult fallen(std::uint64_t from) {
+RunResult fallen(std::uint64_t from, const Scenario& scenario = hasty_end()) {
   for (std::uint64_t seed = from; seed < from + 100; ++seed) {
-    RunResult result = run_once(hasty_end(), {.seed = seed, .record = true});
+    RunResult result = run_once(scenario, {.seed = seed, .record = true});
     if (result.verdict == Verdict::fell) return result;
   }
   return {};
@@ -189,9 +189,11 @@ TEST(Search, MinimisingRefusesARunThatHolds) {
 }
 
 TEST(Search, AKeptRunFallsAgainAsItIsSaved) {
-  const RunResult failed = fallen(1);
+  // Without time to settle, a single fault fails the run, so minimising soon ends by itself.
+  const Scenario abrupt_end = stormy("1ms");
+  const RunResult failed = fallen(1, abrupt_end);
   ASSERT_EQ(failed.verdict, Verdict::fell);
-  const auto kept = keep(hasty_end(), failed, {.folder = testing::TempDir(), .time = 3s, .mutant = ""});
+  const auto kept = keep(abrupt_end, failed, {.folder = testing::TempDir(), .time = 1h, .mutant = ""});
   ASSERT_TRUE(kept.has_value()) << kept.error();
   std::string text;
   Files disk;
