@@ -72,10 +72,14 @@ void Inbox::take_request(Turn& turn, const Caller& caller, wire::rpc::ApiForward
   // A request from another region is treated as a user request, because this region has not checked it yet. The
   // exception is a stream for a release 0.1 agent, which does not acknowledge parts.
   const std::string region = rpc_.connections().region_of(caller.connection);
-  const bool is_user_request =
-      server_ && !region.empty() && region != config_.region &&
-      (api::waits(request.request) != api::Waits::for_its_reader || request.request.headers.contains(paced_header));
+  const bool is_from_other_region = server_ && !region.empty() && region != config_.region;
+  const bool is_user_request = is_from_other_region && (api::waits(request.request) != api::Waits::for_its_reader ||
+                                                        request.request.headers.contains(paced_header));
   request.request.forwarded = !is_user_request;
+  // A request that names a node is relayed without an ACL check, so only a server of this region may name one. Other
+  // requests are checked here, and their handler finds the node.
+  if (server_ && (is_from_other_region || !rpc_.connections().may_be_server(caller.connection)))
+    request.node_id.clear();
   // A client connects only to servers, and they have checked the caller's rights.
   request.request.trusted = !server_ && rpc_.connections().is_ours(caller.connection);
   turn.route(std::move(request));

@@ -146,6 +146,12 @@ class Transport {
     const auto found = connections_.find(connection);
     return found != connections_.end() && !found->second.accepted;
   }
+  /// Whether the connection is open, and the peer has not presented a client's certificate. Without verified names,
+  /// any peer may be a server.
+  bool may_be_server(ConnectionId connection) const {
+    const auto found = connections_.find(connection);
+    return found != connections_.end() && found->second.role != PeerRole::client;
+  }
 
  private:
   struct Connection {

@@ -170,5 +170,35 @@ TEST_F(RpcRights, AreThoseOfTheTable) {
   EXPECT_EQ(expected.str(), found) << "(UPDATE_SCRIPTS=1 writes " << table_path << " anew; review the difference)";
 }
 
+// A client-only agent relies on its servers to check the token, and a server does not check a request that names a
+// node.
+TEST_F(RpcRights, OnlyServersOfTheRegionCanAddressANodeWithoutAToken) {
+  const auto with_acls = [](Config& config) { config.acl.enabled = true; };
+  start(0);
+  start_server(1, "", with_acls);
+  const NodeId client = start_client("10.0.0.1", "global", with_acls);
+  ASSERT_TRUE(wait_for([&] { return leader() && server(0).state().node(node_id(client)) != nullptr; }));
+  // The upgrade mode keeps the client's plain connection open.
+  world::Reloaded tls;
+  tls.rpc_tls = {.enabled = true, .upgrade = true, .verify_names = true};
+  world().reload(0, tls);
+
+  const auto can_set_metadata = [&](const Speaker& speaker, const std::string& key, const std::string& secret = "") {
+    rpc::ApiForward request{"PUT", "/v1/client/metadata?node_id=" + node_id(client)};
+    if (!secret.empty()) request.headers["x-nomad-token"] = secret;
+    request.body = fmt::format(R"({{"Meta":{{"{}":"set"}}}})", key);
+    request.node_id = node_id(client);
+    say(speaker, request);
+    return wait_for([&] { return server(0).state().node(node_id(client))->meta.contains(key); });
+  };
+  EXPECT_TRUE(can_set_metadata(speakers[0], "by_server"));
+  EXPECT_FALSE(can_set_metadata(speakers[1], "by_client"));
+  EXPECT_FALSE(can_set_metadata(speakers[2], "by_other_region"));
+
+  // A client of release 0.1 names the node itself, so such a request is checked, and not refused.
+  const auto management = boost::json::parse(answer(0, "PUT", "/v1/acl/bootstrap").body);
+  EXPECT_TRUE(can_set_metadata(speakers[1], "with_token", std::string(management.at("SecretID").as_string())));
+}
+
 }  // namespace
 }  // namespace core::agent
