@@ -22,6 +22,12 @@ bool was_interrupted(const model::Allocation& alloc) {
   return (told_to_stop || stopped_by_client || !ran_too_long) && was_killed(alloc, *group);
 }
 
+bool is_operators_drain(const model::Node& node) {
+  if (!node.last_drain) return true;
+  const auto message = node.last_drain->meta.find("message");
+  return message == node.last_drain->meta.end() || message->second != leave_drain_message;
+}
+
 }  // namespace
 
 // Ignores sidecars and non-leader tasks, because they are also killed when the allocation completes normally.
@@ -38,10 +44,12 @@ bool was_killed(const model::Allocation& alloc, const model::TaskGroup& group) {
 }
 
 bool ends_batch_work(const model::Node& node, WallTime now) {
-  if (!node.drain_strategy || !node.drain_strategy->is_over(now)) return false;
-  if (!node.last_drain) return true;
-  const auto message = node.last_drain->meta.find("message");
-  return message == node.last_drain->meta.end() || message->second != leave_drain_message;
+  return node.drain_strategy && node.drain_strategy->is_over(now) && is_operators_drain(node);
+}
+
+bool has_outlived_drain(const model::Allocation& alloc, const model::Node& node) {
+  return node.last_drain && node.last_drain->status == model::DrainStatus::complete &&
+         WallTime{alloc.create_time} < node.last_drain->updated_at && is_operators_drain(node);
 }
 
 bool is_work_done(const model::Allocation& alloc, const model::Job& job) {

@@ -13,6 +13,10 @@ inline constexpr const char* leave_drain_message = "shutting down";
 /// deadline. If the agent is only shutting down, they run elsewhere.
 bool ends_batch_work(const model::Node& node, WallTime now);
 
+/// Whether an operator's drain has completed while the allocation was on the node. That also ends its work: the drain
+/// of a disconnected node completes at its deadline, before the scheduler has stopped anything.
+bool has_outlived_drain(const model::Allocation& alloc, const model::Node& node);
+
 /// Whether a task that determines the allocation's result was killed: the leader task, or else a main task.
 bool was_killed(const model::Allocation& alloc, const model::TaskGroup& group);
 

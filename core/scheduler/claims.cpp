@@ -87,7 +87,7 @@ void Classifier::classify_migrating(Claim& claim, const model::Node& node) const
   // A replaced allocation does not decide for its instance, unless it has reconnected and outlived the replacement.
   const auto next = snapshot_.alloc(alloc.next_allocation);
   const bool decides = alloc.next_allocation.empty() || (is_running && (next == nullptr || next->terminal()));
-  if (decides && ends_batch_work(node, now_)) claim.standing = Standing::done;
+  if (decides && (ends_batch_work(node, now_) || has_outlived_drain(alloc, node))) claim.standing = Standing::done;
 }
 
 void Classifier::classify_ended(Claim& claim) const {

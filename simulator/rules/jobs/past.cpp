@@ -62,12 +62,15 @@ bool was_cut_short(const model::Allocation& alloc) {
 
 bool is_drained_for_good(const State& state, const std::string& alloc_id, WallTime now) {
   const Alloc alloc = state.alloc(alloc_id);
-  if (alloc == nullptr || !is_migrating(*alloc) || !is_on_draining_node(state, *alloc)) return false;
+  if (alloc == nullptr || !is_migrating(*alloc)) return false;
   const auto node = state.node(alloc->node_id);
-  const bool is_leaving = node->last_drain && node->last_drain->meta.contains("message") &&
-                          node->last_drain->meta.at("message") == "shutting down";
-  const model::DrainStrategy& drain = *node->drain_strategy;
-  return !is_leaving && (drain.deadline < Duration{} || (drain.force_deadline.is_set() && drain.force_deadline <= now));
+  if (node == nullptr) return false;
+  const auto& last = node->last_drain;
+  if (last && last->meta.contains("message") && last->meta.at("message") == "shutting down") return false;
+  if (const auto& drain = node->drain_strategy)
+    return drain->deadline < Duration{} || (drain->force_deadline.is_set() && drain->force_deadline <= now);
+  // The drain of a disconnected node completes at its deadline, before the allocation is stopped.
+  return last && last->status == model::DrainStatus::complete && WallTime{alloc->create_time} < last->updated_at;
 }
 
 void Past::asked(WallTime now, std::string_view target) {

@@ -1,6 +1,7 @@
 // Tests when batch allocations count as complete and when they run again.
 #include <gtest/gtest.h>
 
+#include "core/model/stop_reason.hpp"
 #include "core/scheduler/batch_work.hpp"
 #include "tests/core/scheduler/web_job.hpp"
 
@@ -24,6 +25,18 @@ struct BatchWork : testing::Test, WebJob {
     wish(id, stop);
     report_killed(id);
     evaluate();
+  }
+  /// Drains the allocation's node, and completes the drain before any evaluation runs.
+  void drain_to_the_end(const Alloc& alloc) {
+    world.now = world.now + 1s;
+    state::DrainNode command{.node_id = alloc->node_id, .drain = model::DrainStrategy{}, .time = world.now};
+    world.apply(command);
+    model::DesiredTransition migrate;
+    migrate.migrate = true;
+    world.apply(state::UpdateDesiredTransition{{{alloc->id, migrate}}, {}, world.now});
+    command.drain.reset();
+    command.complete = true;
+    world.apply(command);
   }
 };
 
@@ -110,6 +123,28 @@ TEST_F(BatchWork, IsNotEndedByTheDrainOfASilentNodeFromWhichItHasMoved) {
   world.report(second->id, ClientStatus::running);
   drain(world.state.alloc(first->id), 0s);
   EXPECT_FALSE(world.state.alloc(second->id)->terminal());
+}
+
+TEST_F(BatchWork, IsNotPlacedAgainAfterTheDrainOfADisconnectedNode) {
+  model::Job job = batch(1);
+  job.task_groups[0].disconnect.emplace().lost_after = 1h;
+  job.task_groups[0].disconnect->replace = false;
+  world.run(job);
+  set_node(first->node_id, model::NodeStatus::disconnected);
+  drain_to_the_end(first);
+  evaluate();
+  EXPECT_EQ(model::stop_reason(*world.state.alloc(first->id)), model::StopReason::drained);
+  EXPECT_EQ(world.allocs("web").size(), 1U);
+}
+
+TEST_F(BatchWork, IsNotEndedByADrainThatCompletedBeforeItWasPlaced) {
+  state::DrainNode command{.node_id = first->node_id, .drain = model::DrainStrategy{}, .time = world.now + -1h};
+  world.apply(command);
+  command.drain.reset();
+  command.complete = command.mark_eligible = true;
+  world.apply(command);
+  stop_by_operator(first->id, false);
+  EXPECT_EQ(world.allocs("web").size(), 2U);
 }
 
 }  // namespace
