@@ -108,7 +108,7 @@ class Duty {
 
   /// All entries of earlier terms are applied.
   virtual void begin(Now, Effects&) {}
-  /// A command from any proposer was applied.
+  /// A command from any proposer was applied. The state may already show later commands that were committed with it.
   virtual void applied(Now, const state::Command&, const state::Applied&, Effects&) {}
   /// A computation has finished. Returns true if it belongs to this duty.
   virtual bool computed(Now, world::ComputeToken, Effects&) { return false; }

@@ -15,7 +15,9 @@ constexpr Duration until_committed = 5s;  // how long to wait for a commit befor
 
 void VariableLocks::begin(Now now, Effects&) {
   leader_.state().rows<state::Variables>("", [&](const auto& variable) {
-    if (!variable->lock.id.empty()) note(now, state::Variables::key(*variable));
+    if (variable->lock.id.empty()) return true;
+    start_ttl(now, *variable);
+    follow_expiry(now, *variable);
     return true;
   });
 }
@@ -27,19 +29,22 @@ void VariableLocks::applied(Now now, const state::Command& command, const state:
   const auto variable = leader_.state().row<state::Variables>(key);
   if (variable == nullptr || variable->lock.id.empty())
     locks_.erase(key);
-  else if (change->change == VariableChange::acquire_lock || change->change == VariableChange::renew_lock ||
-           change->change == VariableChange::expire_lock)
-    note(now, key);
+  else if (change->change == VariableChange::acquire_lock || change->change == VariableChange::renew_lock)
+    start_ttl(now, *variable);
+  else if (change->change == VariableChange::expire_lock)
+    follow_expiry(now, *variable);
 }
 
-void VariableLocks::note(Now now, const std::string& key) {
-  const model::VariableLock lock = leader_.state().row<state::Variables>(key)->lock;
-  const auto [place, is_new] = locks_.try_emplace(key);
-  Times& times = place->second;
-  if (is_new || !lock.free_at.is_set()) times = {now.instant + lock.ttl, now.instant + lock.ttl + lock.lock_delay};
-  if (lock.free_at.is_set())
-    times.due =
-        std::max(times.free_from, now.instant + std::clamp(lock.free_at - now.wall, Duration{}, lock.lock_delay));
+void VariableLocks::start_ttl(Now now, const model::Variable& variable) {
+  const Instant end = now.instant + variable.lock.ttl;
+  locks_[state::Variables::key(variable)] = {end, end + variable.lock.lock_delay};
+}
+
+void VariableLocks::follow_expiry(Now now, const model::Variable& variable) {
+  const model::VariableLock& lock = variable.lock;
+  if (!lock.free_at.is_set()) return;
+  Times& times = locks_[state::Variables::key(variable)];
+  times.due = std::max(times.free_from, now.instant + std::clamp(lock.free_at - now.wall, Duration{}, lock.lock_delay));
 }
 
 void VariableLocks::wake(Now now, Effects& effects) {

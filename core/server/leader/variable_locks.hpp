@@ -19,7 +19,8 @@ class VariableLocks : public Duty {
   Instant deadline() const override;
 
  private:
-  void note(Now now, const std::string& key);
+  void start_ttl(Now now, const model::Variable& variable);
+  void follow_expiry(Now now, const model::Variable& variable);
 
   Leader& leader_;
   struct Times {

@@ -26,6 +26,13 @@ class DutyBench final : public core::server::Leader {
     duty.applied(now(), command, result, effects_);
     return result.error;
   }
+  /// Applies all commands before it notifies the duty of the first, as a server does with entries committed together.
+  void apply_together(const std::vector<state::Command>& commands) {
+    std::vector<state::Applied> results;
+    results.reserve(commands.size());
+    for (const state::Command& command : commands) results.push_back(world.state.apply(++world.index, command));
+    for (std::size_t i = 0; i < commands.size(); ++i) duty.applied(now(), commands[i], results[i], effects_);
+  }
   void commit() {
     for (auto& [command, proposal] : std::exchange(proposed, {})) {
       std::string error = apply(command);
