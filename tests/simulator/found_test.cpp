@@ -52,6 +52,8 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"lost-before-its-verdict", "version 1: stop, lost (alloc is lost since its node is down)"},
         Found{"drained-while-disconnected", "drain of client-2 is complete"},
         Found{"renewed-as-it-expires", "namespace=prod-eu&lock-renew"},
+        Found{"failed-after-return", "run, failed, healthy"},
+        Found{"failed-while-drained", "stop, failed, migrating (alloc not needed as node is tainted)"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     const auto input = commands::read_replay_input(tests::source_dir() + "/tests/simulator/found/" + name + ".replay");
     ASSERT_TRUE(input.has_value()) << input.error();

@@ -42,11 +42,10 @@ bool stops_as_drained(const Change& change, const model::Allocation& alloc) {
   });
 }
 
-// Whether the change stops an allocation that has reconnected and outlived its replacement.
-bool is_stopped_after_return(const Change& change, const model::Allocation& before, const model::Allocation& after) {
+// Whether the allocation has reconnected and outlived its replacement, so that it holds its instance again.
+bool has_returned(const Change& change, const model::Allocation& before, const model::Allocation& after) {
   const Alloc next = change.after.alloc(after.next_allocation);
-  return after.server_terminal() && before.client_status == model::ClientStatus::running &&
-         (next == nullptr || next->terminal());
+  return before.client_status == model::ClientStatus::running && (next == nullptr || next->terminal());
 }
 
 }  // namespace
@@ -135,14 +134,14 @@ void Past::take_ending(const Change& change, const Alloc& before, const model::A
     }
   const bool is_evicted = !before->server_terminal() && after.desired_status == model::DesiredStatus::evict;
   disturbances_ += is_evicted ? 1 : 0;
-  // Discard the recorded failure if the allocation failed while a plan to preempt or migrate it was in flight.
+  // If the allocation failed while a plan to preempt or migrate it was in flight, the plan decides how it ended.
   const bool is_moved = !before->server_terminal() && after.server_terminal() && is_migrating(after);
   const bool follows_policy = is_moved && after.job->type == "batch" && after.desired_transition.reschedule == true;
-  if ((is_evicted || is_moved) && !follows_policy && before->client_status == model::ClientStatus::failed &&
-      after.job->type != "sysbatch")
-    endings_[{after.job->create_index, after.task_group}].erase(place_of(after));
-  if (before->terminal() || !after.terminal() || runs_beside(after)) return;
-  if (!after.next_allocation.empty() && (follows_policy || !is_stopped_after_return(change, *before, after))) return;
+  const bool overrides_failure = (is_evicted || is_moved) && !follows_policy &&
+                                 before->client_status == model::ClientStatus::failed && after.job->type != "sysbatch";
+  if (overrides_failure) endings_[{after.job->create_index, after.task_group}].erase(place_of(after));
+  if ((before->terminal() && !overrides_failure) || !after.terminal() || runs_beside(after)) return;
+  if (!after.next_allocation.empty() && (follows_policy || !has_returned(change, *before, after))) return;
   Ending ending{.version = after.job->version, .index = after.modify_index};
   if (after.server_terminal()) {
     if (after.job->type != "batch") return;
