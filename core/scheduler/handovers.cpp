@@ -15,6 +15,8 @@ bool is_worth_keeping(const model::Allocation& alloc, const model::Node* node) {
          std::ranges::any_of(alloc.task_states, [](const auto& task) { return task.second.started_at.is_set(); });
 }
 
+bool is_gone(const Claim& claim) { return claim.alloc->terminal() || claim.standing == Standing::lost; }
+
 bool has_prefetched(const model::Allocation& alloc) {
   return !alloc.task_states.empty() &&
          std::ranges::all_of(alloc.task_states, [](const auto& task) { return task.second.prefetched; });
@@ -103,9 +105,8 @@ Handovers::Decision Handovers::decide(const Pair& pair) const {
   // A replacement that may be running unseen stays, if its group allows no other copy meanwhile.
   const bool may_run = runs || next.standing == Standing::unheard || forbids_replacement(next);
   if (!is_wanted(pair) || (!may_run && next.standing != Standing::failed)) return Decision::cancel;
-  const bool must_go =
-      old.alloc->terminal() || old.standing == Standing::lost ||
-      (old.standing == Standing::migrating && !migrates_by_handover(snapshot_, group_, *old.alloc, now_));
+  const bool must_go = is_gone(old) || (old.standing == Standing::migrating &&
+                                        !migrates_by_handover(snapshot_, group_, *old.alloc, now_));
   if (must_go) return may_run ? Decision::finish : Decision::cancel;
   if (!runs || forbids_replacement(old)) return Decision::wait;
   const auto time = handover_time(snapshot_, *old.alloc, *next.alloc);
@@ -117,7 +118,7 @@ bool Handovers::is_wanted(const Pair& pair) const {
   const model::Allocation& next = *pair.next.alloc;
   const bool is_outdated = is_older(next, job_) && needs_replacement(*next.job, job_, group_.name);
   if (!next.handover->migrates)
-    return updates_by_handover() && !rollout_.has_failed() && !is_outdated &&
+    return (updates_by_handover() || is_gone(pair.old)) && !rollout_.has_failed() && !is_outdated &&
            (!next.terminal() || !is_older(next, job_));
   // A migration may keep an earlier version, but must not roll out one that has failed or was superseded.
   if (rollout_.has_failed() && rollout_.is_of_current(next)) return false;

@@ -54,6 +54,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"renewed-as-it-expires", "namespace=prod-eu&lock-renew"},
         Found{"failed-after-return", "run, failed, healthy"},
         Found{"failed-while-drained", "stop, failed, migrating (alloc not needed as node is tainted)"},
+        Found{"handover-turned-off", "the main task of gen-1.a[0] on client-1 crashes"},
         Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
     const auto input = commands::read_replay_input(tests::source_dir() + "/tests/simulator/found/" + name + ".replay");
     ASSERT_TRUE(input.has_value()) << input.error();
