@@ -2,4 +2,4 @@
 // because a new version would then recompile every source.
 #pragma once
 
-#define NOMAD_VERSION "0.5.0"
+#define NOMAD_VERSION "0.6.0"
