@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Applies the known bugs (*.patch in this directory) to copies of the sources.
+"""Applies the known bugs (SUBJECT/ID-what-breaks.patch in this directory) to copies of the sources.
 
     apply.py OUT                      writes the tables OUT/table.inc and OUT/hunts.inc
     apply.py OUT --sources ROOT       also writes the patched copies, OUT/sources/...
@@ -99,7 +99,8 @@ class Hunk:
 
 class Patch:
     def __init__(self, path: pathlib.Path) -> None:
-        self.id = path.stem
+        self.name = path.name
+        self.id = path.stem.partition("-")[0]
         self.fields: dict[str, str] = {}
         self.hunks: dict[str, list[Hunk]] = {}
         into: list[Hunk] | None = None
@@ -131,20 +132,30 @@ class Patch:
                     out += smaller.edits(min(places, key=lambda at: abs(at - smaller.line)), self.id)
                     break
             else:
-                raise Unfit(f"{self.id}.patch no longer fits {file}, near line {hunk.line + 1}: "
+                raise Unfit(f"{self.name} no longer fits {file}, near line {hunk.line + 1}: "
                             f"make it again as simulator/mutants/README.md says")
         return out
+
+
+def read_patches(folder: pathlib.Path) -> list[Patch]:
+    """Returns the patches in `folder` and its subfolders, in the order of their IDs."""
+    by_id: dict[str, Patch] = {}
+    for patch in map(Patch, sorted(folder.rglob("*.patch"))):
+        if (first := by_id.setdefault(patch.id, patch)) is not patch:
+            raise Unfit(f"{first.name} and {patch.name} have the same ID")
+    return [by_id[bug] for bug in sorted(by_id)]
 
 
 def with_bugs(file: str, text: str, patches: list[Patch]) -> str:
     lines = text.splitlines()
     edits = sorted(edit for patch in patches for edit in patch.edits(file, lines))
+    names = {patch.id: patch.name for patch in patches}
     out: list[str] = ['#include "simulator/mutants/switch.hpp"']
     at = 0
     last = ""
     for edit in edits:
         if edit.begin < at:
-            raise Unfit(f"{edit.bug}.patch and {last}.patch change the same line of {file}: "
+            raise Unfit(f"{names[edit.bug]} and {names[last]} change the same line of {file}: "
                         f"let one of them add a line of its own")
         out += lines[at:edit.begin] + list(edit.lines)
         at = edit.end
@@ -176,13 +187,13 @@ def main() -> None:
     options.add_argument("--patches", type=pathlib.Path, default=pathlib.Path(__file__).parent)
     given = options.parse_args()
     try:
-        patches = [Patch(path) for path in sorted(given.patches.glob("*.patch"))]
+        patches = read_patches(given.patches)
         write(given.out / "table.inc", table(patches))
         write(given.out / "hunts.inc", hunts_table(patches))
         for file in sorted({file for patch in patches for file in patch.hunks}) if given.sources else []:
             source = given.sources / file
             if not source.exists():
-                names = " and ".join(patch.id + ".patch" for patch in patches if file in patch.hunks)
+                names = " and ".join(patch.name for patch in patches if file in patch.hunks)
                 raise Unfit(f"{names}: {file} no longer exists")
             write(given.out / "sources" / file, with_bugs(file, source.read_text(encoding="utf-8"), patches))
     except Unfit as error:

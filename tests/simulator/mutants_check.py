@@ -78,6 +78,15 @@ class Patches(unittest.TestCase):
         self.assertEqual(code, 1)
         self.assertIn('K01.patch has no line "Seen in: ..."', error)
 
+    def test_the_id_begins_the_name_and_is_unique_across_subjects(self):
+        text = patch("K01", ' one\n+mutant("K01")\n')
+        for subject in ("gossip", "raft"):
+            (self.root / subject).mkdir()
+        self.assertEqual(self.apply(**{"raft/K01-second-vote": text}), (0, ""))
+        self.assertIn('{"K01", "a rule"', (self.root / "out/table.inc").read_text())
+        self.assertEqual(self.apply(**{"gossip/K01-no-reconnect": text}),
+                         (1, "known bugs: K01-no-reconnect.patch and K01-second-vote.patch have the same ID\n"))
+
     def test_hunts_become_a_table(self):
         text = patch("K01", ' one\n+mutant("K01")\n', hunted_in="ring, figure-8 seeds 301..350, gossip histories")
         self.assertEqual(self.apply(K01=text), (0, ""))
@@ -101,8 +110,14 @@ class Hunts(unittest.TestCase):
 
     @classmethod
     def setUpClass(cls):
-        read = runpy.run_path(str(APPLY))["Patch"]
-        cls.hunts = [(path.stem, hunt) for path in sorted(APPLY.parent.glob("*.patch")) for hunt in read(path).hunts]
+        patches = runpy.run_path(str(APPLY))["read_patches"](APPLY.parent)
+        cls.hunts = [(one.id, hunt) for one in patches for hunt in one.hunts]
+
+    def test_each_is_named_and_in_a_subject_of_the_readme(self):
+        subjects = re.findall(r"`([a-z-]+)/`", (APPLY.parent / "README.md").read_text(encoding="utf-8"))
+        named = re.compile(rf"({'|'.join(subjects)})/[A-Z]\d+(-[a-z0-9]+)+\.patch")
+        paths = [str(path.relative_to(APPLY.parent)) for path in APPLY.parent.rglob("*.patch")]
+        self.assertEqual([path for path in paths if not named.fullmatch(path)], [])
 
     def test_each_scenario_exists(self):
         self.assertEqual([(bug, hunt.scenario) for bug, hunt in self.hunts
