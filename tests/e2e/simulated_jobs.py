@@ -1,4 +1,4 @@
-"""Runs the job files in tests/e2e/jobs in the simulator and returns their task events."""
+"""Runs the job files in tests/e2e/tasks/job_files in the simulator and returns their task events."""
 
 import json
 import os
@@ -7,7 +7,7 @@ import subprocess
 
 import support
 
-WORLD = os.path.join(support.ROOT, "tests", "e2e", "jobs", "simulated.yaml")
+WORLD = os.path.join(support.ROOT, "tests", "e2e", "tasks", "job_files", "simulated.yaml")
 ALLOCATIONS = "operator api /v1/allocations"
 
 

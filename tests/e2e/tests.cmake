@@ -1,11 +1,13 @@
-# Tests with real processes on loopback: each *_test.py here starts agents of the built `nomad` and works them
-# through their HTTP API, command line, signals and sockets. They wait most of the time, and begin first (COST).
+# Tests with real processes on loopback: each *_test.py here and in the subjects' folders starts agents of the built
+# `nomad` and works them through their HTTP API, command line, signals and sockets. They wait most of the time, and begin
+# first (COST). A test's name has no folder, so the names of the files are unique.
 if(TARGET nomad)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  file(GLOB e2e_tests CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/e2e/*_test.py)
+  file(GLOB_RECURSE e2e_tests CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/e2e/*_test.py)
   foreach(file IN LISTS e2e_tests)
     get_filename_component(name ${file} NAME_WE)
-    set(e2e_environment NOMAD_BIN=$<TARGET_FILE:nomad> PYTHONDONTWRITEBYTECODE=1)
+    set(e2e_file_of_${name} ${file})
+    set(e2e_environment NOMAD_BIN=$<TARGET_FILE:nomad> PYTHONDONTWRITEBYTECODE=1 PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/e2e)
     if(TARGET nomad-sim)
       list(APPEND e2e_environment NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>)
     endif()
@@ -23,7 +25,7 @@ if(TARGET nomad)
       alloc_exec alloc_tell api checks consul csi deployments dev device_placement docker drivers_alike external_driver
       failures host_volumes housekeeping identities job_files job_sources list_order network problems restart secret_blocks
       services serving templates tools variables vault)
-    add_test(NAME production.${name}_test COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/e2e/${name}_test.py -v)
+    add_test(NAME production.${name}_test COMMAND ${Python3_EXECUTABLE} ${e2e_file_of_${name}_test} -v)
     set_tests_properties(production.${name}_test PROPERTIES TIMEOUT 600 COST 100 SKIP_RETURN_CODE 77 LABELS processes
       ENVIRONMENT "${e2e_environment};NOMAD_E2E_SHAPE=production")
   endforeach()

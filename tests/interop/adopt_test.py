@@ -18,7 +18,7 @@ from consul_mesh import MeshConsul
 from moving import machines, workloads
 from moving.machines import Machine
 import plugins
-import plugins_test
+from drivers import plugins_test
 from vault_double import AUDIENCE, VaultDouble
 
 VOLUME = 'type = "host"\nname = "books"\nplugin_id = "mkdir"\n'

@@ -4,8 +4,8 @@ OTHER_NOMAD_BIN must be set to a HashiCorp Nomad 2.0 binary, and SEAWEEDFS_BIN t
 
 from commands_test import OTHER, main
 
-import artifact_sources_test
-import s3_test
+from tasks import artifact_sources_test
+from tasks import s3_test
 import skips
 from cloud_doubles import Double, Gcs
 

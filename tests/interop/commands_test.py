@@ -17,7 +17,7 @@ from unittest import mock
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "e2e"))
 import skips  # noqa: E402
 import support  # noqa: E402
-from deployments_test import CAREFUL, LONG_HEALTHY_TIME, NO_RETRIES  # noqa: E402
+from scheduling.deployments_test import CAREFUL, LONG_HEALTHY_TIME, NO_RETRIES  # noqa: E402
 from namespaces import isolate_or_skip  # noqa: E402
 from support import wait_until  # noqa: E402
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from commands_test import OTHER, QUIET, Comparison, Side, main, support, wait_until
 import plugins
-from device_placement_test import device_job
+from drivers.device_placement_test import device_job
 
 ATTRIBUTES = {"memory": [16384, "MiB"], "clock": [1.23456, "GHz"], "driver": "535.104.05", "ecc": True, "cores": 40}
 STATS = {"x": {"Memory": {"value": 3, "of": 80, "unit": "GiB"}, "Fan": {"Speed": 3.14159}}}

@@ -20,7 +20,7 @@ import unittest
 
 from commands_test import OTHER, main, support
 import podman_engine
-from alloc_exec_test import Terminal
+from commands.alloc_exec_test import Terminal
 from host_network import fetch
 
 wait_until = support.wait_until

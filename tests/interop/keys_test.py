@@ -6,9 +6,9 @@ from __future__ import annotations
 
 from commands_test import OTHER, main, support
 
-import client_assertion_test
-import login_test
-import transit_test
+from access import client_assertion_test
+from access import login_test
+from access import transit_test
 
 wait_until = support.wait_until
 QUIET = "disable_update_check = true\n"

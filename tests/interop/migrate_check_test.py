@@ -10,7 +10,7 @@ import os
 
 from commands_test import OTHER, main, support
 from moving import shop
-from secret_blocks_test import secret
+from tasks.secret_blocks_test import secret
 
 # A job with `secret` blocks at job, group and task level, whose groups use different providers.
 WITH_SECRETS = """

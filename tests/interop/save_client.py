@@ -17,7 +17,7 @@ from commands_test import OTHER, main, support
 from moving import machines, workloads
 
 DATA = pathlib.Path(support.ROOT, "tests/core/adoption/data")
-# The files name these paths, so tests/e2e/adopt_test.py uses them too.
+# The files name these paths, so tests/e2e/migration/adopt_test.py uses them too.
 FOLDER = "/run/shop"
 
 

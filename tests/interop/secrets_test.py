@@ -13,7 +13,7 @@ import unittest
 
 from commands_test import OTHER, main, support
 from moving import shop
-from secret_blocks_test import ONE_TRY, PROVIDER, secret
+from tasks.secret_blocks_test import ONE_TRY, PROVIDER, secret
 from vault_double import AUDIENCE, RealVault
 
 wait_until = support.wait_until

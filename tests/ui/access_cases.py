@@ -7,7 +7,7 @@ import subprocess
 import time
 import urllib.parse
 
-import login_test
+from access import login_test
 import stage
 from support import NOMAD, wait_until
 

@@ -1,4 +1,5 @@
-// The limits and the rare senders of the DNS server. tests/e2e/dns_test.py and the rule DNS cover its usual work.
+// The limits and the rare senders of the DNS server. tests/e2e/networking/dns_test.py and the rule DNS cover its usual
+// work.
 #include <algorithm>
 
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
-// Tests host names, addresses and file ownership for each driver in each network mode. tests/e2e/drivers_alike_test.py
-// checks the same from inside real tasks.
+// Tests host names, addresses and file ownership for each driver in each network mode.
+// tests/e2e/drivers/drivers_alike_test.py checks the same from inside real tasks.
 #include <gtest/gtest.h>
 
 #include <boost/json/parse.hpp>

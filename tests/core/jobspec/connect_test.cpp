@@ -1,5 +1,5 @@
-// Tests the servers' job mutation and validation for Consul. tests/e2e/connect_test.py compares whole jobs with
-// Nomad's.
+// Tests the servers' job mutation and validation for Consul. tests/e2e/networking/connect_test.py compares whole jobs
+// with Nomad's.
 #include <gtest/gtest.h>
 
 #include "core/describe/json.hpp"

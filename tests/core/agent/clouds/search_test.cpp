@@ -1,4 +1,5 @@
-// Tests cloud auto-join with canned responses. tests/e2e/cloud_join_test.py covers each provider's full exchange.
+// Tests cloud auto-join with canned responses. tests/e2e/clusters/cloud_join_test.py covers each provider's full
+// exchange.
 #include "core/agent/discovery/clouds/search.hpp"
 
 #include <gtest/gtest.h>

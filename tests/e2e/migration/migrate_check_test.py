@@ -14,7 +14,7 @@ import urllib.parse
 import certificates
 import support
 
-ARCHIVE = pathlib.Path(__file__).resolve().parents[1] / "core/migration/data/shop.snap"
+ARCHIVE = pathlib.Path(__file__).resolve().parents[2] / "core/migration/data/shop.snap"
 PAGE = 2  # Nomad may return fewer items than requested
 
 

@@ -13,9 +13,9 @@ import urllib.request
 from typing import Any
 
 import certificates
-import login_test
+from access import login_test
 import support
-from login_test import Key, openssl, plain
+from access.login_test import Key, openssl, plain
 
 # The DER prefix of each hash in a PKCS #1 signature (RFC 8017, section 9.2).
 DIGEST_INFO = {"256": "3031300d060960864801650304020105000420", "384": "3041300d060960864801650304020205000430",

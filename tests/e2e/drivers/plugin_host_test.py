@@ -10,7 +10,7 @@ import plugins
 import skips
 import support
 from plugins import Plugin
-from plugins_test import BOTH
+from drivers.plugins_test import BOTH
 from support import Process, wait_until
 
 needs_root = unittest.skipUnless(namespaces.possible(), namespaces.NEEDED)

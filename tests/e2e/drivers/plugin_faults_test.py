@@ -10,7 +10,7 @@ import plugins
 import skips
 import support
 from plugins import Plugin
-from plugins_test import BOTH, driver_of, event_with
+from drivers.plugins_test import BOTH, driver_of, event_with
 from support import Process, wait_until
 
 RAW = f"exec /usr/bin/python3 -B -S {plugins.MAIN.with_name('raw.py')}"

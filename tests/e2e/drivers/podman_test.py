@@ -1,4 +1,4 @@
-"""Runs the job files in tests/e2e/podman_jobs on a private rootful and rootless Podman."""
+"""Runs the job files in tests/e2e/drivers/podman_jobs on a private rootful and rootless Podman."""
 
 from __future__ import annotations
 

@@ -18,7 +18,7 @@ import urllib.parse
 import skips
 import support
 import vault_double
-from secret_blocks_test import ONE_TRY, secret
+from tasks.secret_blocks_test import ONE_TRY, secret
 from support import wait_until
 
 # The special characters are at the end of each marker, so most encodings leave the start of the marker unchanged.

@@ -19,7 +19,7 @@ import docker_engine
 import skips
 import support
 from host_network import fetch, left_of_networks, own_host
-from network_test import BRIDGE, SERVER
+from networking.network_test import BRIDGE, SERVER
 from support import wait_until
 
 sys.path.insert(0, os.path.join(support.ROOT, "tests", "docs"))

@@ -4,7 +4,7 @@ import sys
 import unittest
 
 import support
-from rehearse_test import Rehearsing
+from simulation.rehearse_test import Rehearsing
 
 QUICK = 'update {\n min_healthy_time = "100ms"\n }\n migrate {\n min_healthy_time = "100ms"\n }\n'
 LISTENER = f"exec {sys.executable} -m http.server -b $NOMAD_IP_p $NOMAD_PORT_p"

@@ -1,4 +1,4 @@
-"""Starts an agent with each file in tests/e2e/configs, on a host with four interfaces.
+"""Starts an agent with each file in tests/e2e/agents/configs, on a host with four interfaces.
 
 Comments in each file state the expected result. For a JSON file, they are in NAME.expect:
 

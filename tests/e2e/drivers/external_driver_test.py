@@ -14,11 +14,11 @@ import consul_double
 import plugins
 import skips
 import support
-from alloc_exec_test import Terminal
+from commands.alloc_exec_test import Terminal
 from host_network import fetch, left_of_networks, own_host
 from support import wait_until
 from vault_double import VaultDouble
-from vault_test import settings as vault_settings
+from tasks.vault_test import settings as vault_settings
 
 CLUSTER = """
 server {

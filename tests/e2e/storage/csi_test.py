@@ -14,7 +14,7 @@ import volumes
 from cluster import Cluster
 from support import wait_until
 
-PLUGIN = Path(__file__).resolve().with_name("csi_plugin.py")
+PLUGIN = Path(__file__).resolve().parents[1] / "csi_plugin.py"
 UP = ["ControllerPublishVolume", "NodeStageVolume", "NodePublishVolume"]
 DOWN = ["NodeUnpublishVolume", "NodeUnstageVolume", "ControllerUnpublishVolume"]
 

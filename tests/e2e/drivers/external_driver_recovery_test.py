@@ -9,7 +9,7 @@ import subprocess
 
 import skips
 import support
-from external_driver_test import TRAPS, DriverCase
+from drivers.external_driver_test import TRAPS, DriverCase
 from namespaces import isolate_or_skip
 from support import wait_until
 

@@ -17,7 +17,7 @@ import podman_engine
 import skips
 import support
 from dns_host import ADDRESS, OUTSIDE
-from drivers_alike_test import job, task
+from drivers.drivers_alike_test import job, task
 from host_network import own_host
 from support import wait_until
 

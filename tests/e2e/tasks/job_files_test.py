@@ -1,4 +1,4 @@
-"""Runs the job files tests/e2e/jobs/*.nomad.hcl and checks the expectations in their header comments.
+"""Runs the job files tests/e2e/tasks/job_files/*.nomad.hcl and checks the expectations in their header comments.
 
 Each header line with a colon is an expectation:
 
@@ -36,7 +36,7 @@ import namespaces
 import skips
 import support
 
-FOLDER = os.path.join(support.ROOT, "tests", "e2e", "jobs")
+FOLDER = os.path.join(support.ROOT, "tests", "e2e", "tasks", "job_files")
 AT_ONCE = 6
 
 
