@@ -5,7 +5,6 @@ import unittest
 
 import checkout
 
-RECORD = ".ci/last-full/headers"
 GOOD = "#include <cstddef>\nstd::size_t size();\n"
 BAD = "std::size_t size();\n"
 
@@ -14,7 +13,7 @@ class HeadersTest(checkout.TestCase):
     def setUp(self) -> None:
         super().setUp()
         self.environment["XDG_CACHE_HOME"] = str(self.root / "build/cache")
-        self.copy("scripts/check", "scripts/last-full", "scripts/headers.py", "scripts/cpp_files.py", "scripts/capacity.py")
+        self.copy("scripts/check", "scripts/headers.py", "scripts/cpp_files.py", "scripts/capacity.py")
         for other in ("build", "format"):
             self.program(f"scripts/{other}", "")
         for other in ("layering", "aliases", "purity", "levels"):
@@ -25,8 +24,7 @@ class HeadersTest(checkout.TestCase):
         self.write("build/release/compile_commands.json", json.dumps([command]))
         self.write("core/a.hpp", GOOD)
         self.write("core/b.hpp", '#include "core/a.hpp"\nstd::size_t count();\n')
-        self.recorded = self.commit()
-        self.write(RECORD, self.recorded + "\n")
+        self.program("scripts/long-run", f"echo {self.commit()}")
 
     def test_ci_checks_the_changed_headers(self) -> None:
         self.assertIn("0 headers", self.run_here("scripts/check", "--changed", code=0))
@@ -53,15 +51,12 @@ class HeadersTest(checkout.TestCase):
             self.write("core/a.hpp", comment + GOOD)
             self.assertIn("core/a.hpp does not compile alone", self.run_here("scripts/check", "--changed", code=1))
 
-    def test_a_full_run_notices_a_change_of_an_included_header_and_moves_the_record_only_when_clean(self) -> None:
-        clean = self.commit()
+    def test_a_full_run_notices_a_change_of_an_included_header(self) -> None:
         self.run_here("scripts/check", code=0)
-        self.assertEqual((self.root / RECORD).read_text().strip(), clean)
         self.write("core/a.hpp", "int size();\n")
         self.commit()
         self.run_here("scripts/check", "--changed", code=0)
         self.assertIn("core/b.hpp does not compile alone", self.run_here("scripts/check", code=1))
-        self.assertEqual((self.root / RECORD).read_text().strip(), clean)
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Tests which files scripts/lint checks, and when it updates the record of the last full run."""
+"""Tests which files scripts/lint checks."""
 
 import re
 import unittest
@@ -10,7 +10,6 @@ TIDY = """import sys
 print("tidy:", *sorted(sys.argv[1:]))
 sys.exit(any("wrong" in open(file).read() for file in sys.argv[1:]))
 """
-RECORD = ".ci/last-full/lint"
 
 
 class ShallowCloneTest(checkout.TestCase):
@@ -23,7 +22,7 @@ class ShallowCloneTest(checkout.TestCase):
 class LintTest(checkout.TestCase):
     def setUp(self) -> None:
         super().setUp()
-        self.copy("scripts/lint", "scripts/last-full")
+        self.copy("scripts/lint")
         self.write("scripts/tidy.py", TIDY)
         self.write("old.cpp", "wrong, and from the first release\n")
         self.write(".clang-tidy", "")
@@ -32,15 +31,10 @@ class LintTest(checkout.TestCase):
         script.write_text(re.sub(r"(?m)^since=.*", f"since={first_release}", script.read_text()))
         self.write("a.cpp", "a\n")
         self.write("b.hpp", "b\n")
-        self.recorded = self.commit()
-        self.write(RECORD, self.recorded + "\n")
-        self.commit()
+        self.program("scripts/long-run", f"echo {self.commit()}")
 
     def linted(self, *arguments: str, code: int = 0) -> list[str]:
         return "".join(re.findall(r"(?m)^tidy:(.*)", self.run_here("scripts/lint", *arguments, code=code))).split()
-
-    def record(self) -> str:
-        return (self.root / RECORD).read_text().strip()
 
     def test_ci_lints_the_new_files_that_have_changed(self) -> None:
         self.assertEqual(self.linted("--changed"), [])
@@ -50,29 +44,18 @@ class LintTest(checkout.TestCase):
         self.commit()
         self.commit()
         self.assertEqual(self.linted("--changed"), ["b.hpp", "ü.cpp"])
-        self.assertEqual(self.record(), self.recorded)
         self.write("a.cpp", "wrong, and not committed\n")
         self.assertEqual(self.linted("--changed", code=1), ["a.cpp", "b.hpp", "ü.cpp"])
 
-    def test_new_rules_or_an_unknown_record_bring_back_all_files(self) -> None:
+    def test_new_rules_or_no_baseline_bring_back_all_files(self) -> None:
         self.write(".clang-tidy", "Checks: more\n")
         self.assertEqual(self.linted("--changed"), ["a.cpp", "b.hpp"])
         self.write(".clang-tidy", "")
-        self.write(RECORD, "1" * 40)
+        self.copy("scripts/long-run")
         self.assertEqual(self.linted("--changed"), ["a.cpp", "b.hpp"])
 
-    def test_only_a_full_clean_run_of_a_commit_moves_the_record(self) -> None:
-        self.write("a.cpp", "wrong\n")
-        self.commit()
-        self.assertEqual(self.linted(code=1), ["a.cpp", "b.hpp"])
-        self.write("a.cpp", "corrected\n")
-        self.linted()
-        self.assertEqual(self.record(), self.recorded)
-        corrected = self.commit()
-        self.linted("a.cpp", "b.hpp")
-        self.assertEqual(self.record(), self.recorded)
-        self.linted()
-        self.assertEqual(self.record(), corrected)
+    def test_a_full_run_lints_all_new_files(self) -> None:
+        self.assertEqual(self.linted(), ["a.cpp", "b.hpp"])
 
     def test_a_misspelt_file_or_option_is_refused(self) -> None:
         self.assertIn("--chnaged is not a file", self.run_here("scripts/lint", "--chnaged", code=2))

@@ -15,9 +15,10 @@ class LongRunTest(checkout.TestCase):
     def setUp(self) -> None:
         super().setUp()
         self.copy("scripts/long-run")
-        for name in ("lint", "check", "test", "sanitize", "soak", "fuzz", "coverage", "build-release"):
+        for name in ("lint", "check", "test", "sanitize", "soak", "fuzz", "coverage", "build-release", "failures"):
             self.program(f"scripts/{name}", f'echo "{name} $*" >> build/calls\n[ ! -e build/{name} ] || . build/{name}')
         self.program("build/bin/go", "")
+        self.write("core/base/release.hpp", '#define NOMAD_VERSION "1.0.0"\n')
         self.environment |= {"OTHER_NOMAD_BIN": "nomad", "OTHER_NOMAD_SOURCE": "nomad", "NOMAD_SAMPLE": "",
                              "NOMAD_1_9_BIN": "nomad", "NOMAD_1_11_BIN": "nomad",
                              "PATH": f"{self.root}/build/bin:{self.environment['PATH']}"}
@@ -39,9 +40,9 @@ class LongRunTest(checkout.TestCase):
         self.assertIn("  | the cause\n", self.output)
         self.assertEqual(self.calls("--status", code=1), [])
         fault.unlink()
-        self.assertEqual(self.calls(code=0), ["check"])
+        self.assertEqual(self.calls(code=0), ["check --changed", "lint --changed", "check", "lint"])
         self.assertEqual(self.calls(code=0), [])
-        self.assertEqual(self.calls("coverage", "lint", code=0), ["coverage", "lint"])
+        self.assertEqual(self.calls("coverage", "fuzzing", code=0), ["coverage", "fuzz 30"])
 
     def test_it_resumes_at_the_part_that_was_interrupted(self) -> None:
         self.calls("coverage", code=0)
@@ -58,26 +59,59 @@ class LongRunTest(checkout.TestCase):
         self.run_here("git", "clone", "--quiet", ".", "build/clone", code=0)
         self.assertNotIn("dirty", self.run_here("build/clone/scripts/long-run", "--status", "lint", "coverage", code=0))
 
-    def test_results_for_other_sources_count_only_on_request(self) -> None:
-        everything = self.calls(code=0)
-        self.write(".ci/last-full/lint", "moved by a part")
-        self.assertEqual(self.calls(code=0), [])
-        self.write("core/new.cpp", "")
+    def test_an_edit_of_core_repeats_only_the_gate_and_not_its_hunt(self) -> None:
+        hunt, *gate = self.calls("--gate", code=0)
+        self.assertEqual(hunt, "failures hunt 15m")
+        self.calls(code=0)
+        self.write("core/cron/cron.cpp", "// a comment\n")
+        self.write("core/base/release.hpp", '// a comment\n#define NOMAD_VERSION "1.0.0"\n')
         self.commit()
         self.calls("--status", code=3)
         self.assertIn("its inputs have changed since", self.output)
-        self.assertEqual(self.calls("--keep", code=0), [])
+        self.assertEqual(self.calls(code=0), gate)
+
+    def test_more_than_repairs_needs_a_new_hunt(self) -> None:
+        self.calls("--gate", code=0)
+        self.write("tests/new_test.cpp", "\n" * 2000)
+        self.write("core/feature.cpp", "\n" * 1000)
+        self.commit()
+        self.calls("--status", "hunt", code=0)
+        self.write("simulator/rule.cpp", "\n")
+        self.commit()
+        self.assertIn("failures hunt 15m", self.calls("--gate", code=0))
+
+    def test_the_next_release_repeats_all_parts(self) -> None:
+        everything = self.calls(code=0)
+        self.write("core/base/release.hpp", '#define NOMAD_VERSION "1.1.0"\n')
+        self.commit()
+        self.calls("--status", code=3)
+        self.assertIn("that was for release 1.0.0", self.output)
         self.assertEqual(self.calls(code=0), everything)
 
     def test_an_edit_repeats_only_the_parts_that_read_the_file(self) -> None:
         self.calls(code=0)
         for name, repeated in {"docs/jobs/docker.md": [], "README.md": [], "core/raft/README.md": [],
                                "docs/start.md": ["test --group package"],
-                               "tests/fuzz/new_fuzz.cpp": ["lint", "check", "test --group debian", "sanitize --all",
-                                                           "fuzz --corpus", "fuzz 30"]}.items():
+                               "tests/fuzz/new_fuzz.cpp": ["check --changed", "lint --changed", "fuzz 30"]}.items():
             self.write(name, "edited")
             self.commit()
             self.assertEqual(self.calls(code=0), repeated, name)
+
+    def test_only_a_pass_on_a_clean_commit_moves_the_baseline(self) -> None:
+        def baseline() -> str:
+            return self.run_here("scripts/long-run", "--baseline", code=0).splitlines()[-1]
+
+        self.assertEqual(self.run_here("git", "ls-tree", baseline(), code=0), "")
+        clean = self.commit()[:12]
+        self.calls("changed-files", code=0)
+        self.assertEqual(baseline(), clean)
+        self.commit()
+        self.write("core/new.cpp", "")
+        self.calls("changed-files", code=0)
+        self.commit()
+        self.write("build/lint", "exit 1")
+        self.calls("changed-files", code=1)
+        self.assertEqual(baseline(), clean)
 
     def test_each_input_exists_and_all_code_is_an_input(self) -> None:
         listing = subprocess.check_output(["git", "ls-files", "-z"], cwd=checkout.ROOT)
@@ -86,14 +120,14 @@ class LongRunTest(checkout.TestCase):
         patterns = {pattern for part in parts for pattern in part.inputs.split()}
         self.assertEqual([pattern for pattern in patterns if not fnmatch.filter(files, pattern)], [])
         unread = files.difference(*(part.inputs_among(listing) for part in parts))
-        self.assertEqual([name for name in unread if not re.fullmatch(r"docs/.*|.*\.md|\.ci/last-full/.*|\.gitignore", name)], [])
+        not_code = re.compile(r"docs/.*|.*\.md|\.ci/long-run\.json|\.gitignore")
+        self.assertEqual([name for name in unread if not not_code.fullmatch(name)], [])
 
     def test_a_part_that_tests_the_commit_does_not_pass_for_other_files(self) -> None:
         self.calls("debian", code=0)
-        self.write("core/new.cpp", "")
+        self.write("packaging/new", "")
         self.assertEqual(self.calls("debian", code=3), [])
-        self.assertEqual(self.calls("--keep", "debian", code=3), [])
-        self.assertIn("NOT RUN: it tests the last commit, and core/new.cpp is not committed", self.output)
+        self.assertIn("NOT RUN: it tests the last commit, and packaging/new is not committed", self.output)
 
     def test_each_sample_is_new_unless_the_last_one_failed(self) -> None:
         def sample(*arguments: str, code: int = 0) -> str:
@@ -114,7 +148,7 @@ class LongRunTest(checkout.TestCase):
 
     def test_a_release_that_does_not_build_fails_its_part(self) -> None:
         self.write("build/build-release", "exit 1")
-        self.assertEqual(self.calls("release-2255b62", code=1), ["build-release 2255b62"])
+        self.assertEqual(self.calls("older-releases", code=1), ["build-release 2255b62"])
 
     def test_an_unknown_part_is_refused_before_any_runs(self) -> None:
         self.assertEqual(self.calls("lint", "linz", code=2), [])

@@ -58,6 +58,11 @@ class SoakTest(checkout.TestCase):
             self.program("build/release/bin/nomad-sim", simulator)
             self.soak("--only", "scenarios", code=soak)
 
+    def test_a_failed_run_becomes_an_open_failure(self) -> None:
+        self.program("build/release/bin/nomad-sim", "touch jobs-7.replay; exit 1")
+        self.program("scripts/failures", 'echo "failures $*"')
+        self.assertRegex(self.soak("--only", "scenarios", code=1), r"failures add \S+/jobs-7.replay\n")
+
     def test_the_input_that_a_fuzzer_failed_on_is_kept(self) -> None:
         self.write("build/fuzz/crash-http-1", "input")
         self.program("scripts/fuzz", "exit 1")

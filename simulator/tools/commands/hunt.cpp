@@ -56,8 +56,11 @@ double weight_of(const search::Subject& subject) {
 
 class Hunter {
  public:
-  Hunter(const RunSettings& settings, const std::vector<search::Subject>& subjects)
-      : settings_(settings), subjects_(subjects), progress_(stderr, std::nullopt, settings.time) {
+  Hunter(const RunSettings& settings, const std::vector<search::Subject>& subjects, std::size_t per_cause)
+      : settings_(settings),
+        subjects_(subjects),
+        per_cause_(per_cause),
+        progress_(stderr, std::nullopt, settings.time) {
     for (const search::Subject& subject : subjects) {
       shares_.add(weight_of(subject));
       total_.tallies.push_back({.scenario = subject.scenario.name});
@@ -81,13 +84,18 @@ class Hunter {
                                  : !idle.empty() || sum.held == 0 ? std::pair("UNPROVEN", exit_uncovered)
                                                                   : std::pair("HELD", exit_held);
     if (!idle.empty()) fmt::print("judged nothing: {}\n", fmt::join(idle, ", "));
-    for (const auto& [cause, text] : failures_) fmt::print("{}", settings_.quiet ? "" : text);
+    for (const auto& [cause, saved] : failures_) fmt::print("{}", settings_.quiet ? "" : saved.reports);
     fmt::print("hunt: {}; {} of {} failed, with {}; first seed {}\n", verdict, sum.fell, counted(sum.runs(), "run"),
                counted(failures_.size(), "cause"), settings_.seed[0]);
     return code;
   }
 
  private:
+  struct Saved {
+    std::size_t count = 0;
+    std::string reports;
+  };
+
   core::Duration elapsed() const { return std::chrono::steady_clock::now() - began_; }
 
   void work() {
@@ -106,13 +114,15 @@ class Hunter {
       total_.wall_seconds = std::chrono::duration<double>(elapsed()).count();
       if (!settings_.quiet) progress_.show(total_, tally.scenario);
       for (const search::Group& group : hunted.groups) {
-        const auto [failure, is_new] = failures_.try_emplace(search::cause_of(group.first));
-        if (!is_new) continue;
+        Saved& saved = failures_[search::cause_of(group.first)];
+        if (saved.count == per_cause_) continue;
+        ++saved.count;
         guard.unlock();
-        std::string text = keep(subjects_[batch.subject], group.first.result);
+        const std::string text = keep(subjects_[batch.subject], group.first.result);
         guard.lock();
         progress_.clear();
-        fmt::print("{}", failure->second = std::move(text));
+        fmt::print("{}", text);
+        saved.reports += text;
         std::fflush(stdout);
       }
     }
@@ -166,13 +176,14 @@ class Hunter {
 
   const RunSettings& settings_;
   const std::vector<search::Subject>& subjects_;
+  const std::size_t per_cause_;
   const Interrupt interrupt_;
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
   std::mutex lock_;  // guards what follows, and the screen
   Progress progress_;
   search::TimeShares shares_;
   search::Hunted total_;
-  std::map<std::string, std::string> failures_;  // the report of each cause
+  std::map<std::string, Saved> failures_;  // by cause
 };
 
 }  // namespace
@@ -191,6 +202,9 @@ int hunt(const Invocation& invocation) {
   options.number("--jobs", settings.jobs, "N", "number of threads on this machine (default: all cores)", 1, 1024);
   options.flag("--stop-at-first", settings.stop_at_first, "stop after the first failure");
   options.duration("--shrink-time", settings.shrink_time, "T", "time limit for minimising a failure (default: 20s)");
+  std::size_t per_cause = 1;
+  options.number("--per-cause", per_cause, "N", "how many failures with the same message to save (default: 1)", 1,
+                 1000);
   options.text("--save", settings.folder, "DIR", "folder for replay files (default: the current one)");
   options.flag("--quiet", settings.quiet, "print only failures and the verdict");
   add_mutant_option(options, settings.mutant);
@@ -216,7 +230,7 @@ int hunt(const Invocation& invocation) {
   if (!subjects) return refuse("hunt", subjects.error());
   for (const std::string& name : *names)
     if (const auto* const world = search::find_small_world(name)) subjects->emplace_back(*world, world->default_steps);
-  return Hunter(settings, *subjects).run(takes_all);
+  return Hunter(settings, *subjects, per_cause).run(takes_all);
 }
 
 }  // namespace simulator::commands
