@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/base/text.hpp"
 #include "io-sim/arithmetic.hpp"
 
 namespace io_sim {
@@ -14,12 +15,6 @@ core::Duration whole(double ns) {
   if (!(ns > 0)) return {};
   if (ns >= static_cast<double>(Distribution::longest.count())) return Distribution::longest;
   return core::Duration{static_cast<std::int64_t>(ns)};
-}
-
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-  while (!text.empty() && (text.back() == ' ' || text.back() == '\t' || text.back() == '\r')) text.remove_suffix(1);
-  return text;
 }
 
 }  // namespace
@@ -66,7 +61,7 @@ std::expected<Distribution, std::string> Distribution::parse_samples(std::string
   std::vector<core::Duration> measured;
   for (std::size_t line = 1; !text.empty(); ++line) {
     const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view one = trimmed(text.substr(0, end));
+    const std::string_view one = core::base::trimmed(text.substr(0, end));
     text.remove_prefix(std::min(end + 1, text.size()));
     if (one.empty() || one.front() == '#') continue;
     const auto duration = parse_duration(one);

@@ -1,15 +1,13 @@
 #include "agent/config/audit.hpp"
 
-#include <charconv>
 #include "core/base/glob.hpp"
+#include "core/base/text.hpp"
 
 namespace agent::config {
 
 std::optional<unsigned> audit_mode(const AuditSink& sink) {
-  unsigned mode = 01000;
-  const char* const end = sink.mode.data() + sink.mode.size();
-  return std::from_chars(sink.mode.data(), end, mode, 8).ptr == end && mode <= 0777 ? std::optional(mode)
-                                                                                    : std::nullopt;
+  const auto mode = core::base::parse_number<unsigned>(sink.mode, 8);
+  return mode && *mode <= 0777 ? mode : std::nullopt;
 }
 
 std::vector<std::string> check_audit(const AgentConfig& config) {

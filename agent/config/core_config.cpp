@@ -20,6 +20,7 @@
 #include "agent/config/vault.hpp"
 #include "agent/config/version.hpp"
 #include "core/base/discovery_query.hpp"
+#include "core/base/text.hpp"
 #include "core/cloud/metadata.hpp"
 #include "core/describe/compare.hpp"
 #include "core/describe/json.hpp"
@@ -33,7 +34,7 @@ namespace {
 // is not forgotten: Server.Encrypt, Consul.Token, and a plugin's own.
 bool is_secret(std::string name) {
   std::erase_if(name, [](char c) { return c == '_' || c == '-'; });
-  std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  name = core::base::lower_case(name);
   constexpr std::string_view ends[] = {
       "token",  "secret",    "secretid",   "secretkey",  "password",    "encrypt",    "auth",   "submissionurl",
       "apikey", "accesskey", "privatekey", "passphrase", "credentials", "credential", "passwd", "pass",

@@ -4,6 +4,8 @@
 #include <array>
 #include <utility>
 
+#include "core/base/text.hpp"
+
 namespace core::artifact {
 namespace {
 
@@ -209,9 +211,7 @@ std::expected<void, std::string> set_object(Source& source, std::string_view mod
 std::expected<Source, std::string> parse_source(std::string_view text,
                                                 const std::map<std::string, std::string>& options,
                                                 std::string_view mode) {
-  constexpr std::string_view white = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(white), text.size()));
-  text = text.substr(0, text.find_last_not_of(white) + 1);
+  text = base::trimmed(text);
   if (text.empty()) return Error("the artifact source is empty");
   if (mode != "any" && mode != "file" && mode != "dir") return Error("unknown artifact mode " + in_quotes(mode));
 

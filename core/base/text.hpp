@@ -10,6 +10,9 @@
 
 namespace core::base {
 
+/// All that std::isspace accepts in the C locale.
+inline constexpr std::string_view ascii_spaces = " \t\r\n\f\v";
+
 /// Removes the characters in `set` from both ends. The result points into `text`.
 constexpr std::string_view trimmed(std::string_view text, std::string_view set = " \t\r\n") {
   text.remove_prefix(std::min(text.find_first_not_of(set), text.size()));
@@ -46,6 +49,14 @@ template <class Number>
 std::optional<Number> parse_number(std::string_view text) {
   Number number{};
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc{} && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+}
+
+/// The same for an integer in another radix, such as 8 or 16. The text has no prefix like "0x".
+template <class Integer>
+std::optional<Integer> parse_number(std::string_view text, int radix) {
+  Integer number{};
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, radix);
   return error == std::errc{} && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
 }
 

@@ -5,6 +5,7 @@
 #include <cctype>
 
 #include "core/base/glob.hpp"
+#include "core/base/text.hpp"
 #include "core/drivers/config.hpp"
 
 namespace core::client {
@@ -21,9 +22,7 @@ std::optional<Words> option_list(const Options& options, const std::string& name
   for (std::string_view rest = found->second; !rest.empty();) {
     const std::string_view word = rest.substr(0, rest.find(','));
     rest.remove_prefix(std::min(rest.size(), word.size() + 1));
-    const std::size_t from = word.find_first_not_of(" \t\n");
-    if (from != std::string_view::npos)
-      words.emplace_back(word.substr(from, word.find_last_not_of(" \t\n") + 1 - from));
+    if (const std::string_view inner = base::trimmed(word, " \t\n"); !inner.empty()) words.emplace_back(inner);
   }
   return words;
 }

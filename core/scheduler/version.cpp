@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "core/base/text.hpp"
+
 namespace core::scheduler {
 namespace {
 
@@ -119,12 +121,7 @@ std::optional<VersionConstraint> parse_one(std::string_view text, VersionRules r
 
 }  // namespace
 
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view blanks = " \t\r\n\f\v";
-  const auto from = text.find_first_not_of(blanks);
-  if (from == std::string_view::npos) return {};
-  return text.substr(from, text.find_last_not_of(blanks) - from + 1);
-}
+std::string_view trimmed(std::string_view text) { return base::trimmed(text, base::ascii_spaces); }
 
 std::optional<Version> parse_version(std::string_view text, VersionRules rules) {
   if (text.size() > max_version_length) return std::nullopt;

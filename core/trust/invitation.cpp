@@ -8,6 +8,7 @@
 #include "core/base/text.hpp"
 #include "core/crypto/certificate.hpp"
 #include "core/crypto/seal.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/trust/authority.hpp"
 
 namespace core::trust {
@@ -20,11 +21,6 @@ constexpr std::size_t token_id_letters = 12;
 constexpr std::size_t max_name_bytes = 64;
 
 std::string checksum_of(std::string_view bytes) { return crypto::sha256(bytes).substr(0, checksum_bytes); }
-
-std::string text_in(const boost::json::object& object, std::string_view key) {
-  const auto* const value = object.if_contains(key);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : "";
-}
 
 bool is_machine_name(std::string_view name) {
   return !name.empty() && name.size() <= max_name_bytes && !name.starts_with('-') && !name.starts_with('.') &&
@@ -71,16 +67,17 @@ boost::json::object join_request(const model::ClusterMember& machine, const std:
 }
 
 std::string secret_in(const boost::json::object& request) {
-  return base::from_base64(text_in(request, "Secret")).value_or("");
+  return base::from_base64(describe::LooseJson(request, "Secret").text()).value_or("");
 }
 
 std::expected<model::ClusterMember, std::string> read_join_request(const boost::json::object& request) {
-  const std::string proof = text_in(request, "Proof");
+  const std::string proof = describe::LooseJson(request, "Proof").text();
   const auto subject = crypto::subject_of(proof);
   if (!subject || subject->common_name != token_of(secret_in(request)).secret_hash || !crypto::is_self_signed(proof))
     return std::unexpected("the request is not signed by the machine's key");
   model::ClusterMember out{key_id_of(subject->public_key), base::to_base64(subject->public_key),
-                           text_in(request, "Name"), text_in(request, "Role") == "server"};
+                           describe::LooseJson(request, "Name").text(),
+                           describe::LooseJson(request, "Role").text() == "server"};
   if (!is_machine_name(out.name))
     return std::unexpected(fmt::format(
         R"(a machine's name has up to {} letters, digits, "-", "_" and "."; choose one with -name)", max_name_bytes));
@@ -88,7 +85,7 @@ std::expected<model::ClusterMember, std::string> read_join_request(const boost::
   for (const auto& [key, field] :
        {std::pair("HTTPAddress", &out.http_address), std::pair("RPCAddress", &out.rpc_address),
         std::pair("SerfAddress", &out.serf_address)}) {
-    const auto address = Address::parse(text_in(request, key));
+    const auto address = Address::parse(describe::LooseJson(request, key).text());
     if (!address) return std::unexpected(fmt::format("{} must be IP:PORT", key));
     *field = address->text();
   }

@@ -11,6 +11,7 @@
 #include <openssl/x509_vfy.h>
 #include <boost/url/parse.hpp>
 
+#include "core/base/text.hpp"
 #include "io-real/net/authorities.hpp"
 #include "io-real/net/go_error.hpp"
 #include "io-real/net/tls_channel.hpp"
@@ -144,9 +145,7 @@ std::size_t CurlTransfer::take_header(std::string_view line) {
   if (line.empty()) has_head_ = number(CURLINFO_RESPONSE_CODE) >= 200;
   const std::size_t colon = line.find(':');
   if (line.starts_with("HTTP/") || colon == std::string_view::npos) return size;
-  std::string name(line.substr(0, colon));
-  for (char& c : name)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  const std::string name = core::base::lower_case(line.substr(0, colon));
   answer_.headers[name] = line.substr(std::min(line.find_first_not_of(" \t", colon + 1), line.size()));
   return answer_.headers.size() <= max_header_fields ? size : 0;
 }

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <utility>
 
+#include "core/base/text.hpp"
 #include "io-sim/outside/metadata.hpp"
 #include "io-sim/world.hpp"
 
@@ -65,9 +65,7 @@ bool call_agent(AgentLink& link, const world::CallHttp& call) {
   if (!all.network().reaches(link.node(), *node) || !all.network().reaches(*node, link.node())) return true;
   world::ApiRequested request{{}, call.method, target, {}, call.body};
   for (const auto& [name, values] : call.headers) {
-    std::string lower = name;
-    for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    if (!values.empty()) request.headers[lower] = values.front();
+    if (!values.empty()) request.headers[core::base::lower_case(name)] = values.front();
   }
   const CallFailure failure{all.is_up(*node) ? CallFailure::Kind::answer_lost : CallFailure::Kind::refused};
   all.ask(

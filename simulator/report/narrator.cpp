@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/backoff.hpp"
 #include "simulator/report/job_words.hpp"
 
 namespace simulator::report {
@@ -99,7 +100,7 @@ void EventDigest::tell_sum(io_sim::TrueTime at, const Topic& topic, const Sum& s
   story_.tell(at, text);
   Pace& pace = paces_[topic];
   const bool keeps_coming = pace.next != io_sim::TrueTime{} && sum.since < pace.next + pace.wait;
-  pace.wait = keeps_coming ? std::min(2 * pace.wait, longest_wait) : shortest_wait;
+  pace.wait = keeps_coming ? core::base::Backoff{shortest_wait, longest_wait}.next(pace.wait) : shortest_wait;
   pace.next = at + pace.wait;
 }
 

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/text.hpp"
 #include "simulator/scenario/values.hpp"
 
 namespace simulator {
@@ -50,13 +51,10 @@ struct Piece {
   std::size_t offset;
 };
 
-Piece trimmed(Piece piece) {
-  while (!piece.text.empty() && piece.text.front() == ' ') {
-    piece.text.remove_prefix(1);
-    ++piece.offset;
-  }
-  while (!piece.text.empty() && piece.text.back() == ' ') piece.text.remove_suffix(1);
-  return piece;
+// The piece for `text`, which begins at `offset`, without the spaces around it.
+Piece piece_at(std::string_view text, std::size_t offset) {
+  const std::string_view inner = core::base::trimmed(text, " ");
+  return {inner, offset + static_cast<std::size_t>(inner.data() - text.data())};
 }
 
 std::optional<Quantity> phrase_of(const std::vector<std::string_view>& words) {
@@ -105,9 +103,9 @@ std::expected<Comparison, ConditionError> parse_comparison(Piece piece) {
   for (std::size_t i = 0; i < piece.text.size(); ++i) {
     for (const auto& [sign, op] : ops) {
       if (!piece.text.substr(i).starts_with(sign)) continue;
-      auto quantity = parse_quantity(trimmed({piece.text.substr(0, i), piece.offset}));
+      auto quantity = parse_quantity(piece_at(piece.text.substr(0, i), piece.offset));
       if (!quantity) return std::unexpected(quantity.error());
-      const Piece number = trimmed({piece.text.substr(i + sign.size()), piece.offset + i + sign.size()});
+      const Piece number = piece_at(piece.text.substr(i + sign.size()), piece.offset + i + sign.size());
       const auto count = parse_count(number.text);
       if (!count || count->low != count->high)
         return std::unexpected(
@@ -131,7 +129,7 @@ std::expected<Condition, ConditionError> parse_condition(std::string_view text) 
   std::size_t from = 0;
   for (;;) {
     const auto next = text.find(conjunction, from);
-    auto one = parse_comparison(trimmed({text.substr(from, next - from), from}));
+    auto one = parse_comparison(piece_at(text.substr(from, next - from), from));
     if (!one) return std::unexpected(one.error());
     out.all.push_back(std::move(*one));
     if (next == std::string_view::npos) return out;

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/text.hpp"
 #include "core/hcl/utf8.hpp"
 #include "simulator/scenario/yaml.hpp"
 
@@ -70,12 +71,6 @@ std::optional<Range> range(std::string_view text, One one) {
   return Range{*low, *high};
 }
 
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && text.front() == ' ') text.remove_prefix(1);
-  while (!text.empty() && text.back() == ' ') text.remove_suffix(1);
-  return text;
-}
-
 // "name(a, b)": the name and its arguments.
 std::optional<std::pair<std::string_view, std::vector<std::string_view>>> called(std::string_view text) {
   const auto open = text.find('(');
@@ -84,11 +79,11 @@ std::optional<std::pair<std::string_view, std::vector<std::string_view>>> called
   std::string_view rest = text.substr(open + 1, text.size() - open - 2);
   for (;;) {
     const auto comma = rest.find(',');
-    arguments.push_back(trimmed(rest.substr(0, comma)));
+    arguments.push_back(core::base::trimmed(rest.substr(0, comma), " "));
     if (comma == std::string_view::npos) break;
     rest.remove_prefix(comma + 1);
   }
-  return std::pair{trimmed(text.substr(0, open)), std::move(arguments)};
+  return std::pair{core::base::trimmed(text.substr(0, open), " "), std::move(arguments)};
 }
 
 }  // namespace

@@ -4,10 +4,10 @@
 
 #include <fmt/format.h>
 #include <libfyaml.h>
-#include <charconv>
 #include <cmath>
 #include <map>
 
+#include "core/base/text.hpp"
 #include "core/hcl/utf8.hpp"
 
 namespace simulator::yaml {
@@ -200,18 +200,14 @@ std::optional<bool> boolean(std::string_view text) {
 std::optional<std::int64_t> integer(std::string_view text) {
   const int base = text.starts_with("0x") ? 16 : text.starts_with("0o") ? 8 : 10;
   const std::size_t prefix = base != 10 ? 2 : text.starts_with('+') ? 1 : 0;
-  std::int64_t out = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data() + prefix, end, out, base);
-  return error == std::errc{} && stopped == end && (prefix == 0 || out >= 0) ? std::optional(out) : std::nullopt;
+  const auto number = core::base::parse_number<std::int64_t>(text.substr(prefix), base);
+  return number && (prefix == 0 || *number >= 0) ? number : std::nullopt;
 }
 
 std::optional<double> floating(std::string_view text) {
   if (text.starts_with('+') && !text.starts_with("+-")) text.remove_prefix(1);
-  double out = 0;
-  const char* const end = text.data() + text.size();
-  const auto [stopped, error] = std::from_chars(text.data(), end, out);
-  return error == std::errc{} && stopped == end && std::isfinite(out) ? std::optional(out) : std::nullopt;
+  const auto number = core::base::parse_number<double>(text);
+  return number && std::isfinite(*number) ? number : std::nullopt;
 }
 
 }  // namespace simulator::yaml

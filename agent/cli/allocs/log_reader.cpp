@@ -1,12 +1,12 @@
 #include "agent/cli/allocs/log_reader.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include <boost/json/stream_parser.hpp>
 
 #include "agent/cli/allocs/tail.hpp"
 #include "core/base/base64.hpp"
+#include "core/base/text.hpp"
 
 namespace agent::cli {
 namespace {
@@ -17,10 +17,7 @@ constexpr std::int64_t log_overlap_bytes = std::int64_t{64} << 10;
 
 /// Returns 3 for "alloc/logs/web.stdout.3".
 std::int64_t log_file_number(std::string_view name) {
-  name.remove_prefix(name.rfind('.') + 1);
-  std::int64_t out = 0;
-  std::from_chars(name.data(), name.data() + name.size(), out);
-  return out;
+  return core::base::parse_number<std::int64_t>(name.substr(name.rfind('.') + 1)).value_or(0);
 }
 
 }  // namespace

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <span>
 #include <string_view>
 
@@ -10,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "agent/cli/migrate/job_check.hpp"
+#include "core/base/text.hpp"
 #include "core/describe/json.hpp"
 #include "core/drivers/driver.hpp"
 #include "core/jobspec/traits.hpp"
@@ -33,7 +33,7 @@ Json round_trip(const Json& given) {
 }
 
 bool is_other_system(std::string name) {
-  std::ranges::transform(name, name.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  name = core::base::lower_case(name);
   return std::ranges::any_of(other_systems, [&](std::string_view system) { return name.contains(system); });
 }
 

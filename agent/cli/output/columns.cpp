@@ -1,5 +1,6 @@
 #include "agent/cli/output/columns.hpp"
 #include "core/base/printable.hpp"
+#include "core/base/text.hpp"
 
 #include <algorithm>
 
@@ -104,10 +105,7 @@ std::string join(const std::vector<std::string>& parts, std::string_view between
 }
 
 std::string trimmed(std::string_view words) {
-  constexpr std::string_view space = " \t\r\n\v\f";
-  const auto first = words.find_first_not_of(space);
-  if (first == std::string_view::npos) return {};
-  return std::string(words.substr(first, words.find_last_not_of(space) - first + 1));
+  return std::string(core::base::trimmed(words, core::base::ascii_spaces));
 }
 
 std::vector<std::string> lines_of(std::string_view words) {

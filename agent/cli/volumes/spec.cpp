@@ -1,9 +1,9 @@
 #include "agent/cli/volumes/spec.hpp"
 
 #include <fmt/format.h>
-#include <cctype>
 #include "agent/cli/output/columns.hpp"
 #include "agent/config/byte_size.hpp"
+#include "core/base/text.hpp"
 #include "core/hcl/parse.hpp"
 #include "core/jobspec/forms.hpp"
 #include "core/model/volume.hpp"
@@ -197,8 +197,7 @@ std::expected<Spec, std::string> read_spec(std::string bytes, const std::string&
   core::jobspec::BodyReader reader({spec_keys, core::jobspec::job_forms()}, out);
   Spec spec;
   spec.volume = reader.read_as<CommonKeys, HostKeys, CsiKeys>(*parsed.file.body, std::make_shared<hcl::EvalContext>());
-  std::string type = text(spec.volume, "Type");
-  for (char& c : type) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string type = core::base::lower_case(text(spec.volume, "Type"));
   spec.is_host = type == "host";
   convert_sizes(*parsed.file.body, spec, out);
   if (hcl::has_errors(out)) return std::unexpected("Error decoding the volume definition: " + hcl::one_line(out));

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/base/backoff.hpp"
 #include "core/base/time.hpp"
 
 namespace core::agent {
@@ -54,7 +55,8 @@ class SilenceWatch {
   /// How long a ping or a handshake may take. It doubles with each connection to this peer that has failed in a row,
   /// so that an overloaded server is not redialled all the time.
   Duration patience(unsigned failures) const {
-    return (least_patience + 4 * round_trip()) * (1 << std::min(failures, 3U));
+    const Duration first = least_patience + 4 * round_trip();
+    return base::Backoff{first, 8 * first}.after(failures);
   }
 
  private:

@@ -9,6 +9,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/agent/world_calls.hpp"
+#include "core/base/backoff.hpp"
 
 namespace core::agent {
 namespace {
@@ -22,7 +23,7 @@ constexpr std::size_t max_problems_written = 200;   // after one scan
 constexpr std::size_t max_problems_posted = 200;
 constexpr std::size_t max_summary_lines = 10;
 constexpr int intervals_between_posts = 4;
-constexpr int max_post_doublings = 5;
+constexpr int max_intervals_between_retries = 32;
 constexpr Duration webhook_timeout = 10s;
 
 state::SnapshotEntry problem_entry(model::AnnouncedProblem row) {
@@ -175,8 +176,8 @@ void ProblemWatch::post(Turn& turn) {
           leading_->post_at = later.now.instant + intervals_between_posts * interval;
           return;
         }
-        leading_->post_at =
-            later.now.instant + interval * (1 << std::min(leading_->failed_posts++, max_post_doublings));
+        const base::Backoff backoff{interval, max_intervals_between_retries * interval};
+        leading_->post_at = later.now.instant + backoff.after(leading_->failed_posts++);
         // The path of a webhook's URL is often its secret.
         std::string error = answer.error.empty() ? fmt::format("status {}", answer.status) : answer.error;
         const std::string& url = config_.telemetry.problem_webhook_url;

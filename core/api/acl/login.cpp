@@ -177,9 +177,7 @@ std::expected<std::string, std::string> filled_in(std::string_view text,
     if (begin == std::string_view::npos) return out;
     const auto end = text.find('}', begin);
     if (end == std::string_view::npos) return std::unexpected("\"${\" is missing its closing \"}\"");
-    std::string_view name = text.substr(begin + 2, end - begin - 2);
-    const auto from = name.find_first_not_of(' ');
-    name = from == std::string_view::npos ? "" : name.substr(from, name.find_last_not_of(' ') + 1 - from);
+    const std::string_view name = base::trimmed(text.substr(begin + 2, end - begin - 2), " ");
     const auto found = values.find(std::string(name));
     if (found == values.end()) return std::unexpected(fmt::format("unknown variable accessed: {}", name));
     out += found->second;

@@ -16,10 +16,6 @@ std::optional<boost::json::value> remote_json(std::string_view body) {
   return std::make_optional(std::move(value));
 }
 
-const boost::json::value* remote_field(const boost::json::value& value, std::string_view name) {
-  return value.is_object() ? value.get_object().if_contains(name) : nullptr;
-}
-
 // Reads a path field. If the path is not valid UTF-8, the response also has it in base64, in the field `name` +
 // "Bytes".
 std::string remote_path(const boost::json::value& value, const std::string& name) {
@@ -28,9 +24,8 @@ std::string remote_path(const boost::json::value& value, const std::string& name
 }
 
 std::uint64_t remote_number(const boost::json::value& value, std::string_view name) {
-  const auto* found = remote_field(value, name);
   boost::system::error_code error;
-  const std::uint64_t number = found == nullptr ? 0 : found->to_number<std::uint64_t>(error);
+  const auto number = describe::LooseJson(value, name).value().to_number<std::uint64_t>(error);
   return error ? 0 : number;
 }
 

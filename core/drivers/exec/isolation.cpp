@@ -10,6 +10,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/base/text.hpp"
+
 namespace core::drivers::exec {
 namespace {
 
@@ -35,7 +37,7 @@ constexpr std::array<std::string_view, 41> known_capabilities{"audit_control",  
 std::string plain_name(std::string_view written) {
   std::string name(written);
   std::erase_if(name, [](unsigned char byte) { return std::isspace(byte) != 0; });
-  std::ranges::transform(name, name.begin(), [](unsigned char byte) { return static_cast<char>(std::tolower(byte)); });
+  name = base::lower_case(name);
   return name.starts_with("cap_") ? name.substr(4) : name;
 }
 

@@ -6,6 +6,7 @@
 #include "core/hcl/function.hpp"
 #include "core/hcl/functions/regex.hpp"
 #include "core/hcl/utf8.hpp"
+#include "core/template/text.hpp"
 #include "core/template/unicode.hpp"
 
 namespace core::hcl {
@@ -149,24 +150,10 @@ CallResult substring(Arguments arguments, Budget& budget) {
   return Value(std::move(out));
 }
 
-std::string trimmed(const std::string& text, const auto& is_cut) {
-  const auto points = code_points(text);
-  std::size_t start = 0;
-  std::size_t end = points.size();
-  while (start < end && is_cut(points[start])) ++start;
-  while (end > start && is_cut(points[end - 1])) --end;
-  std::string out;
-  for (auto i = start; i < end; ++i) out += points[i];
-  return out;
-}
-
 CallResult trim(Arguments arguments, Budget& budget) {
   const std::string& cut = arguments[1].as_string();
   if (cut.size() > 1000 && !budget.spend(cut.size() * arguments[0].as_string().size())) return too_much();
-  const auto cut_points = code_points(cut);
-  return Value(trimmed(arguments[0].as_string(), [&](std::string_view point) {
-    return std::ranges::find(cut_points, point) != cut_points.end();
-  }));
+  return Value(templates::trim_any(arguments[0].as_string(), cut, true, true));
 }
 
 CallResult trim_space(Arguments arguments, Budget&) { return Value(templates::trim_space(arguments[0].as_string())); }

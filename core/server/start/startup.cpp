@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 #include <boost/json/string.hpp>
 
+#include "core/base/text.hpp"
 #include "core/server/consensus/entries.hpp"
 #include "core/server/start/snapshot_loader.hpp"
 #include "core/storage/frame.hpp"
@@ -31,12 +32,7 @@ std::uint64_t log_segment_bytes(const Config& config) {
 // People edit this file, so case and surrounding space are ignored, as in Nomad.
 std::string identity_of(std::string_view file) {
   constexpr std::string_view space = " \t\r\n";
-  const auto begin = file.find_first_not_of(space);
-  if (begin == std::string_view::npos) return "";
-  std::string out(file.substr(begin, file.find_last_not_of(space) - begin + 1));
-  for (char& c : out)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  return out;
+  return base::lower_case(base::trimmed(file, space));
 }
 
 // 8-4-4-4-12 digits of base 16.

@@ -4,20 +4,11 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "core/base/text.hpp"
 #include "io-real/host/fingerprint/fingerprint.hpp"
 #include "io-real/host/system/files.hpp"
 
 namespace io_real::host {
-namespace {
-
-std::string_view trimmed(std::string_view text) {
-  const auto first = text.find_first_not_of(" \t");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t") - first + 1);
-}
-
-}  // namespace
-
 Cpu parse_cpuinfo(std::string_view cpuinfo) {
   Cpu cpu;
   double mhz_sum = 0;
@@ -28,8 +19,8 @@ Cpu parse_cpuinfo(std::string_view cpuinfo) {
     cpuinfo.remove_prefix(std::min(line_end + 1, cpuinfo.size()));
     const auto colon = line.find(':');
     if (colon == std::string_view::npos) continue;
-    const auto name = trimmed(line.substr(0, colon));
-    const auto value = trimmed(line.substr(colon + 1));
+    const auto name = core::base::trimmed(line.substr(0, colon), " \t");
+    const auto value = core::base::trimmed(line.substr(colon + 1), " \t");
     if (name == "processor") ++cpu.cores;
     if (name == "model name" && cpu.model.empty()) cpu.model = value;
     if (name != "cpu MHz") continue;

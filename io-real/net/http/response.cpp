@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 #include <utility>
 
+#include "core/base/text.hpp"
+
 namespace io_real::net::http {
 namespace {
 
@@ -84,12 +86,6 @@ std::string one_line(std::string_view value) {
   return out;
 }
 
-std::string_view trimmed(std::string_view text) {
-  while (!text.empty() && (text.front() == ' ' || text.front() == '\t')) text.remove_prefix(1);
-  while (!text.empty() && (text.back() == ' ' || text.back() == '\t')) text.remove_suffix(1);
-  return text;
-}
-
 }  // namespace
 
 std::string canonical_name(std::string_view name) {
@@ -146,8 +142,9 @@ bool accepts_gzip(std::string_view accept_encoding) {
     const auto item = accept_encoding.substr(0, comma);
     accept_encoding.remove_prefix(comma == std::string_view::npos ? accept_encoding.size() : comma + 1);
     const auto semicolon = item.find(';');
-    if (trimmed(item.substr(0, semicolon)) != "gzip") continue;
-    const auto weight = semicolon == std::string_view::npos ? std::string_view{} : trimmed(item.substr(semicolon + 1));
+    if (core::base::trimmed(item.substr(0, semicolon), " \t") != "gzip") continue;
+    const auto weight = semicolon == std::string_view::npos ? std::string_view{}
+                                                            : core::base::trimmed(item.substr(semicolon + 1), " \t");
     return !(weight.starts_with("q=0") && weight.find_first_not_of("0.", 2) == std::string_view::npos);
   }
   return false;

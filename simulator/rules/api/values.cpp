@@ -7,6 +7,8 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "core/base/text.hpp"
+
 namespace simulator::api_model {
 namespace {
 
@@ -81,11 +83,7 @@ json::array ordered_like(const json::value& found, json::array patterns) {
   return patterns;
 }
 
-std::string lower_case(std::string text) {
-  for (char& c : text)
-    if (c >= 'A' && c <= 'Z') c += 'a' - 'A';
-  return text;
-}
+std::string lower_case(std::string text) { return core::base::lower_case(text); }
 
 std::uint64_t number_in(std::string_view text) {
   std::uint64_t out = 0;

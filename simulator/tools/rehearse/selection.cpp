@@ -6,6 +6,7 @@
 
 #include "agent/cli/output/columns.hpp"
 #include "core/base/nearest.hpp"
+#include "core/base/text.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -14,11 +15,8 @@ constexpr std::size_t shortest_id_prefix = 4;
 
 std::vector<std::string> split_at(std::string_view words, char separator) {
   std::vector<std::string> out;
-  for (std::size_t from = 0; from <= words.size();) {
-    const std::size_t end = std::min(words.find(separator, from), words.size());
-    out.push_back(agent::cli::trimmed(words.substr(from, end - from)));
-    from = end + 1;
-  }
+  for (const std::string_view part : core::base::split(words, {&separator, 1}, core::base::EmptyParts::keep))
+    out.push_back(agent::cli::trimmed(part));
   return out;
 }
 

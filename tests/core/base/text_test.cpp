@@ -17,6 +17,9 @@ TEST(AsciiText, HandlesEmptyAndOddInput) {
   EXPECT_EQ(hex_of_bytes("\x01\xfe"), "01fe");
   EXPECT_EQ(parse_number<std::uint8_t>("255"), 255);
   for (const char* const text : {"", "256", "-1", "1 "}) EXPECT_EQ(parse_number<std::uint8_t>(text), std::nullopt);
+  EXPECT_EQ(parse_number<std::uint8_t>("fF", 16), 255);
+  for (const char* const text : {"", "400", "8", "0o7"}) EXPECT_EQ(parse_number<std::uint8_t>(text, 8), std::nullopt);
+  EXPECT_EQ(trimmed("\v a\f", ascii_spaces), "a");
 }
 
 TEST(Backoff, DoublesUpToItsMaximumWithoutOverflow) {

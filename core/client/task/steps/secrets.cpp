@@ -13,6 +13,7 @@
 #include <boost/json/object.hpp>
 
 #include "core/base/base64.hpp"
+#include "core/base/text.hpp"
 #include "core/client/options.hpp"
 #include "core/client/task/secret_program.hpp"
 #include "core/client/task/steps/missing_inputs.hpp"
@@ -59,9 +60,8 @@ std::expected<SecretRead, std::string> secret_read_of(const model::Secret& secre
   // Paths are not interpolated. Without this check, a path with "${NOMAD_JOB_ID}" would block the task forever.
   if (secret.path.find_first_of("(){}") != std::string::npos)
     return std::unexpected("path cannot contain template delimiters or parenthesis");
-  const std::size_t from = secret.path.find_first_not_of("/ ");
-  if (from == std::string::npos) return std::unexpected("path cannot be empty");
-  const std::string path = secret.path.substr(from, secret.path.find_last_not_of("/ ") + 1 - from);
+  const std::string path(base::trimmed(secret.path, "/ "));
+  if (path.empty()) return std::unexpected("path cannot be empty");
   if (is_vault)
     return SecretRead{{.kind = Kind::outside, .function = "secret", .arguments = {path}, .service = "Vault"},
                       *setting == "kv_v2"};
