@@ -9,7 +9,6 @@
 #include <boost/asio/post.hpp>
 #include "io-real/net/farewell.hpp"
 
-#include "io-real/net/http/gzip.hpp"
 #include "io-real/net/http/response.hpp"
 #include "io-real/net/http/tls_relay.hpp"
 #include "io-real/net/http/websocket.hpp"
@@ -22,7 +21,6 @@ namespace {
 
 constexpr const char* too_many_uploads = "503 Service Unavailable: too many concurrent uploads, try again later";
 constexpr std::size_t max_paused_bytes = std::size_t{4} << 20;
-constexpr std::size_t slice_bytes = std::size_t{256} << 10;
 
 }  // namespace
 
@@ -147,7 +145,7 @@ void Connection::parse() {
       auto request = reader_->finish();
       reader_.reset();
       begun_ = false;
-      if (const std::string why = admission_ == Admission::given ? "" : too_many(request); !why.empty()) {
+      if (const std::string why = admission_ == Admission::given ? "" : shop_->too_many(peer_, request); !why.empty()) {
         hold_bytes(0);
         refuse_for_now(request, why);
         continue;
@@ -178,7 +176,7 @@ void Connection::parse() {
 
 void Connection::announce() {
   HttpRequest head = reader_->head();
-  if (const std::string why = too_many(head); !why.empty()) {
+  if (const std::string why = shop_->too_many(peer_, head); !why.empty()) {
     reader_.reset();
     input_.clear();
     return refuse_for_now(head, why);
@@ -190,7 +188,7 @@ void Connection::announce() {
     head.headers[world::body_parts_header] = "0";
   admission_ = Admission::awaited;
   request_ = announced_ = ++shop_->last_request;
-  head_only_ = gzip_ = false;
+  writer_.expect_refusal();
   shop_->waiting.emplace(*request_, shared_from_this());
   set_timer();
   shop_->report(world::ApiRequested{*request_, std::move(head.method), std::move(head.target), std::move(head.headers),
@@ -224,12 +222,9 @@ void Connection::take_admission(world::ApiAnswered answer) {
 void Connection::ask(HttpRequest request) {
   request_ = admission_ == Admission::given ? announced_ : ++shop_->last_request;
   hold_bytes(request.body.size());
-  head_only_ = request.method == "HEAD";
-  chunks_understood_ = request.chunks_understood;
+  writer_.expect(request);
   const bool is_as_new_ones = peer_.is_task || (tls_ != nullptr) == (shop_->tls != nullptr);
-  close_after_ = !request.keep_alive || !chunks_understood_ || !is_as_new_ones;
-  const auto accepted = request.headers.find("accept-encoding");
-  gzip_ = accepted != request.headers.end() && accepts_gzip(accepted->second);
+  close_after_ = !request.keep_alive || !request.chunks_understood || !is_as_new_ones;
   upgrade_.reset();
   if (request.headers.contains("sec-websocket-key"))
     upgrade_ = HttpRequest{request.method, request.target, request.headers};
@@ -255,24 +250,6 @@ void Connection::ask(HttpRequest request) {
   });
 }
 
-std::string Connection::too_many(const HttpRequest& request) {
-  const std::string_view path = std::string_view(request.target).substr(0, request.target.find('?'));
-  if (peer_.is_here && path == shop_->limits.health_path) return {};
-  const core::Instant now{std::chrono::steady_clock::now().time_since_epoch().count()};
-  if (!peer_.health_only && (!peer_.address.is_set() || shop_->rate.take(peer_.address.ip, now))) return {};
-  // The agent hears of it, but not of each: a flood would reach it after all.
-  if (now - shop_->told_of_limits >= std::chrono::seconds(1)) {
-    shop_->told_of_limits = now;
-    shop_->report(world::ConnectionRefused{
-        world::Listener::http, peer_.address,
-        peer_.health_only ? "too many connections from this address (limits.http_max_conns_per_client)"
-                          : "too many requests per second (limits.http_max_requests_per_second)"});
-  }
-  return peer_.health_only ? too_many_connections
-                           : "Your IP is issuing too many requests, please rate limit your calls "
-                             "(limits.http_max_requests_per_second)\n";
-}
-
 void Connection::refuse_for_now(const HttpRequest& request, const std::string& why) {
   close_after_ = !request.keep_alive || !request.chunks_understood || peer_.health_only;
   write(to_bytes({.status = 429,
@@ -281,19 +258,6 @@ void Connection::refuse_for_now(const HttpRequest& request, const std::string& w
                   .keep_alive = !close_after_,
                   .date = std::time(nullptr)}) +
         (request.method == "HEAD" ? "" : why));
-}
-
-// What waits for its answer is kept by the agent, so it counts until then.
-// Small bodies are never refused for the large ones: their number is bounded by that of the connections.
-bool Connection::hold_bytes(std::size_t bytes) {
-  const HttpLimits& limits = shop_->limits;
-  (holds_large_ ? shop_->large_body_bytes : shop_->body_bytes) -= held_bytes_;
-  holds_large_ = bytes > limits.body_bytes;
-  held_bytes_ = bytes;
-  std::size_t& all = holds_large_ ? shop_->large_body_bytes : shop_->body_bytes;
-  all += bytes;
-  return bytes <= limits.unannounced_body_bytes ||
-         all <= (holds_large_ ? limits.large_body.bytes : limits.bodies_bytes);
 }
 
 void Connection::refuse(std::uint16_t status, const std::string& text) {
@@ -324,48 +288,21 @@ void Connection::answer(world::ApiAnswered answer) {
   if (over_) return;
   if (admission_ == Admission::awaited || admission_ == Admission::in_parts) return take_admission(std::move(answer));
   if (answer.status == 101 && upgrade_) return become_websocket();
-  ResponseHead head{.status = answer.status, .headers = {}, .date = std::time(nullptr)};
-  for (auto& [name, value] : answer.headers) head.headers[canonical_name(name)] = std::move(value);
-  for (const auto& [name, value] : shop_->response_headers) head.headers.try_emplace(name, value);
-  const bool body_allowed = has_body(answer.status);
-  is_streaming_ = answer.more;
-  if (!answer.body.empty() || answer.more) head.headers.try_emplace("Content-Type", "text/plain; charset=utf-8");
-  if (answer.more && body_allowed) {
-    chunked_ = chunks_understood_;
-    head.chunked = chunked_;
-  } else if (body_allowed) {
-    const bool worth_it =
-        answer.body.size() > shop_->limits.gzip_from_bytes && !head.headers.contains("Content-Encoding");
-    if (worth_it) head.headers.try_emplace("Vary", "Accept-Encoding");
-    const bool is_long = answer.body.size() > slice_bytes && !head_only_;
-    const bool packs = worth_it && gzip_ && (!is_long || chunks_understood_);
-    if (packs) head.headers["Content-Encoding"] = "gzip";
-    if (packs && !is_long) answer.body = gzip(answer.body);
-    head.chunked = packs && is_long;
-    if (!head.chunked) head.content_length = answer.body.size();
-    if (is_long) sliced_ = Sliced{std::move(answer.body), 0, packs ? std::make_unique<GzipStream>() : nullptr};
-  }
-  head.keep_alive = !close_after_;
-  auto bytes = to_bytes(head);
-  if (sliced_) return write(std::move(bytes));
-  if (!head_only_ && body_allowed) bytes += chunked_ ? chunk(answer.body) : answer.body;
-  if (!answer.more) answered_in_full();
+  const bool more = answer.more;
+  std::string bytes = writer_.begin(std::move(answer), {.default_headers = shop_->response_headers,
+                                                        .gzip_from_bytes = shop_->limits.gzip_from_bytes,
+                                                        .keep_alive = !close_after_});
+  if (writer_.has_slices()) return write(std::move(bytes));
+  if (!more) answered_in_full();
   write(std::move(bytes));
   if (!request_) parse();
   wait_to_read();
 }
 
 void Connection::send_slice() {
-  if (over_ || !sliced_ || !outbox_.empty()) return;
-  const std::string_view slice = std::string_view(sliced_->body).substr(sliced_->at, slice_bytes);
-  sliced_->at += slice.size();
-  const bool last = sliced_->at == sliced_->body.size();
-  std::string bytes = sliced_->gzip ? chunk(sliced_->gzip->add(slice, last)) : std::string(slice);
-  if (last) {
-    if (sliced_->gzip) bytes += last_chunk;
-    sliced_.reset();
-    if (request_) answered_in_full();
-  }
+  if (over_ || !writer_.has_slices() || !outbox_.empty()) return;
+  std::string bytes = writer_.next_slice();
+  if (!writer_.has_slices() && request_) answered_in_full();
   write(std::move(bytes));
   if (!request_) parse();
   wait_to_read();
@@ -379,17 +316,13 @@ void Connection::stream(world::ApiStreamed streamed) {
     return wait_to_read();
   }
   // A chunked body is incomplete without its last chunk. Any other ends with the connection, so only a reset tells.
-  if (streamed.is_cut && !chunked_) {
+  if (streamed.is_cut && !writer_.is_chunked()) {
     boost::system::error_code ignored;
     socket_.set_option(asio::socket_base::linger(true, 0), ignored);
     return end();
   }
   close_after_ = close_after_ || streamed.is_cut;
-  std::string bytes;
-  if (!head_only_ && !streamed.is_cut) {
-    bytes = chunked_ ? chunk(streamed.bytes) : std::move(streamed.bytes);
-    if (chunked_ && !streamed.more) bytes += last_chunk;
-  }
+  std::string bytes = streamed.is_cut ? "" : writer_.part(std::move(streamed.bytes), !streamed.more);
   if (!streamed.more)
     answered_in_full();
   else if (!bytes.empty())
@@ -409,7 +342,7 @@ void Connection::answered_in_full() {
   hold_bytes(0);
   shop_->waiting.erase(*request_);
   request_.reset();
-  chunked_ = false;
+  writer_.finish();
   served_ = true;
   if (peer_done_) close_after_ = true;
 }
@@ -426,7 +359,7 @@ void Connection::flush() {
   int error = 0;
   switch (outbox_.write_to(socket_.native_handle(), error)) {
     case Attempt::done:
-      if (sliced_) {
+      if (writer_.has_slices()) {
         asio::post(socket_.get_executor(), [self = shared_from_this()] { self->send_slice(); });
         return expire(shop_->limits.progress_timeout);
       }
@@ -506,7 +439,7 @@ void Connection::set_timer() {
   if (tls_ && !tls_->is_open())
     return expire(limits.handshake_timeout > core::Duration{} ? std::optional(limits.handshake_timeout) : std::nullopt);
   // The reader of a stream may pause for any time. The agent paces its streams, so little waits for such a reader.
-  const bool may_pause = is_streaming_ && !shop_->stopping && outbox_.size() <= max_paused_bytes;
+  const bool may_pause = writer_.is_streamed() && !shop_->stopping && outbox_.size() <= max_paused_bytes;
   if (!outbox_.empty()) return may_pause ? expire(std::nullopt) : expire(limits.progress_timeout);
   if (request_) return peer_done_ ? expire(limits.half_closed_grace) : expire(std::nullopt);
   if (reader_ && reader_->state() == RequestReader::State::in_body) return expire(body_patience());

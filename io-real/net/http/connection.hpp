@@ -4,10 +4,8 @@
 // (pipelining), and reading goes on to notice the peer hanging up.
 #pragma once
 
-#include <array>
 #include <chrono>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,48 +14,14 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "io-real/net/connection_limit.hpp"
-#include "io-real/net/http/gzip.hpp"
 #include "io-real/net/http/http_server.hpp"
 #include "io-real/net/http/request_reader.hpp"
+#include "io-real/net/http/response_writer.hpp"
+#include "io-real/net/http/shop.hpp"
 #include "io-real/net/outbox.hpp"
-#include "io-real/net/request_rate.hpp"
 #include "io-real/net/tls_channel.hpp"
 
 namespace io_real::net::http {
-
-class Connection;
-class WebSocket;
-
-/// Nomad's words.
-inline constexpr const char* too_many_connections =
-    "Your IP is issuing too many concurrent connections, please rate limit your calls\n";
-
-/// What the connections of one server share.
-struct HttpShop {
-  Report report;
-  HttpLimits limits;
-  std::map<std::string, std::string> response_headers;
-  StaticFiles files;
-  RequestRate rate{0};
-  core::Instant told_of_limits{};
-  std::size_t body_bytes = 0;        // of requests that are not answered yet
-  std::size_t large_body_bytes = 0;  // of those for HttpLimits::large_body, which are not among them
-  TlsContext tls;                    // of new connections; null: they are plain
-  core::world::RequestId last_request;
-  std::map<core::world::RequestId, std::shared_ptr<Connection>> waiting;  // requests core has not answered in full
-  std::map<core::world::RequestId, std::shared_ptr<WebSocket>> web_sockets;
-  std::map<Connection*, std::weak_ptr<Connection>> connections;
-  bool stopping = false;
-  std::array<char, 64 * 1024> buffer;  // one for all: an idle connection costs no memory
-};
-
-/// Whoever is at the other end.
-struct Peer {
-  core::Address address;
-  bool is_task = false;      // at its socket, which speaks no TLS
-  bool is_here = false;      // on this machine
-  bool health_only = false;  // past the limit: only health checks are answered
-};
 
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
@@ -80,15 +44,13 @@ class Connection : public std::enable_shared_from_this<Connection> {
   /// Reads requests out of what has come, until one waits for its answer.
   void parse();
   void ask(HttpRequest request);
-  /// Why there are too many requests from there for this one; empty: there are not.
-  std::string too_many(const HttpRequest& request);
   void refuse_for_now(const HttpRequest& request, const std::string& why);
   /// Asks the machine whether the body may come. Its answer goes to take_admission().
   void announce();
   void take_admission(core::world::ApiAnswered answer);
   void report_body_parts();
   /// False if all bodies together would be too much.
-  bool hold_bytes(std::size_t bytes);
+  bool hold_bytes(std::size_t bytes) { return shop_->hold(body_share_, bytes); }
   void send_slice();
   void refuse(std::uint16_t status, const std::string& text);
   void answered_in_full();
@@ -111,7 +73,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Peer peer_;
   boost::asio::steady_timer timer_;
   ConnectionLimit::Place place_;
-  std::size_t held_bytes_ = 0;                          // of the request's body: its share of the shop's
+  BodyShare body_share_;
   std::chrono::steady_clock::time_point body_began_{};  // to come
   std::string input_;                                   // not read by reader_ yet
   Outbox outbox_;
@@ -123,20 +85,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Admission admission_ = Admission::unasked;  // of the body that reader_ reads
   core::world::RequestId announced_;
   std::size_t parts_in_flight_ = 0;  // of the body, reported and not acknowledged
-  bool holds_large_ = false;         // which of the shop's counts has held_bytes_
-  /// A long answer goes out slice by slice: compressing or sealing it at once would hold the loop.
-  struct Sliced {
-    std::string body;
-    std::size_t at = 0;
-    std::unique_ptr<GzipStream> gzip;
-  };
-  std::optional<Sliced> sliced_;
-  bool head_only_ = false;  // of that request, and so below
-  bool gzip_ = false;
-  std::size_t untold_ = 0;     // parts of a streamed answer of which core has not heard that they are out
-  bool is_streaming_ = false;  // the last response was streamed
-  bool chunked_ = false;
-  bool chunks_understood_ = true;
+  ResponseWriter writer_;
+  std::size_t untold_ = 0;    // parts of a streamed answer of which core has not heard that they are out
   bool close_after_ = false;  // nothing is read behind the request under way
   bool continued_ = false;
   bool begun_ = false;      // bytes of the next request have come
