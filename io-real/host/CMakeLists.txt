@@ -42,24 +42,24 @@ set_target_properties(io_real_supervisor_bytes PROPERTIES UNITY_BUILD OFF DISABL
 
 add_library(io_real_host STATIC)
 target_sources(io_real_host
-  PRIVATE alloc/alloc_access.cpp alloc/alloc_changes.cpp alloc/alloc_dir.cpp alloc/alloc_files.cpp
+  PRIVATE alloc/alloc_access.cpp alloc/alloc_changes.cpp alloc/alloc_dir.cpp alloc/alloc_files.cpp alloc/folder_removals.cpp
           alloc/network_namespaces.cpp alloc/secrets_folder.cpp alloc/task_files.cpp alloc/task_socket.cpp
           cgroups/adjust.cpp cgroups/limits.cpp cgroups/task_scope.cpp cgroups/usage.cpp
           fingerprint/cpu_fingerprint.cpp fingerprint/fingerprint.cpp fingerprint/network_fingerprint.cpp
           host.cpp prepare_host.cpp
           plugins/plugin_tasks.cpp plugins/task_mounts.cpp plugins/task_setup.cpp
-          programs/program.cpp programs/programs.cpp programs/sessions.cpp
+          programs/helper_programs.cpp programs/program.cpp programs/programs.cpp programs/sessions.cpp
           supervisor/supervise.cpp supervisor/supervisor_program.cpp
           system/spawn.cpp system/users.cpp system/watched.cpp
           tasks/launch.cpp tasks/recover.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR}
-         FILES alloc/alloc_access.hpp alloc/alloc_changes.hpp alloc/alloc_dir.hpp alloc/alloc_files.hpp
+         FILES alloc/alloc_access.hpp alloc/alloc_changes.hpp alloc/alloc_dir.hpp alloc/alloc_files.hpp alloc/folder_removals.hpp
                alloc/network_namespaces.hpp alloc/secrets_folder.hpp alloc/task_files.hpp alloc/task_socket.hpp
                cgroups/adjust.hpp cgroups/task_scope.hpp cgroups/usage.hpp
                fingerprint/fingerprint.hpp
-               host.hpp
+               aside.hpp host.hpp
                plugins/plugin_tasks.hpp plugins/task_mounts.hpp plugins/task_setup.hpp
-               programs/program.hpp programs/programs.hpp programs/sessions.hpp
+               programs/helper_programs.hpp programs/program.hpp programs/programs.hpp programs/sessions.hpp
                supervisor/supervise.hpp supervisor/supervisor_program.hpp
                system/library.hpp system/spawn.hpp system/users.hpp system/watched.hpp
                tasks/launch.hpp tasks/recover.hpp)

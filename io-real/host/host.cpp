@@ -19,18 +19,18 @@
 #include <boost/asio/strand.hpp>
 #include <boost/asio/thread_pool.hpp>
 
-#include "core/base/backoff.hpp"
 #include "core/world/signals.hpp"
 #include "io-real/host/alloc/alloc_changes.hpp"
 #include "io-real/host/alloc/alloc_dir.hpp"
 #include "io-real/host/alloc/alloc_files.hpp"
+#include "io-real/host/alloc/folder_removals.hpp"
 #include "io-real/host/alloc/network_namespaces.hpp"
 #include "io-real/host/alloc/task_files.hpp"
 #include "io-real/host/cgroups/adjust.hpp"
 #include "io-real/host/cgroups/usage.hpp"
 #include "io-real/host/fingerprint/fingerprint.hpp"
 #include "io-real/host/plugins/plugin_tasks.hpp"
-#include "io-real/host/programs/programs.hpp"
+#include "io-real/host/programs/helper_programs.hpp"
 #include "io-real/host/supervisor/supervisor_program.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/process.hpp"
@@ -51,8 +51,6 @@ constexpr std::size_t max_waiting_signals = 64;  // for a task that is being sta
 constexpr std::chrono::seconds probe_timeout{15};
 constexpr std::chrono::seconds stop_margin{15};  // for a supervisor to kill its task and record that
 constexpr std::size_t probe_output_limit = 64 * 1024;
-constexpr std::chrono::milliseconds first_removal_pause{20};  // each further one is twice as long
-constexpr int max_removal_retries = 20;                       // the last comes after about six hours
 
 std::string own_path() {
   const char* const path = ::getenv("PATH");
@@ -83,13 +81,9 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
                 .mounts = pad_.cgroup_mounts,
                 .may_ask_systemd = config_.may_ask_systemd && config_.use_cgroups,
                 .stop_timeout = std::chrono::ceil<std::chrono::seconds>(config_.max_kill_timeout) + stop_margin}),
-        programs_(loop),
-        plugin_tasks_(
-            loop, pad_, scope_,
-            [this](const std::string& lane, auto work) {
-              aside(lane, std::move(work), [](Impl&, PluginTasks::Then then) { then(); });
-            },
-            deliver_),
+        removals_(loop, pad_, for_parts()),
+        programs_(loop, pad_, for_parts(), deliver_),
+        plugin_tasks_(loop, pad_, scope_, for_parts(), deliver_),
         workers_(worker_threads) {
     for (std::size_t i = 0; i < lanes; ++i) lanes_.emplace_back(workers_.get_executor());
   }
@@ -105,15 +99,11 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
     if (plugin_tasks_.adjust(effect)) return;
     aside_and_tell(effect.key.alloc_id, [this, effect] { return adjust_task(pad_, scope_, effect); });
   }
-  void remove_folders(const std::string& alloc_id);
-  void forget_removal(const std::string& alloc_id) { removals_.erase(alloc_id); }
   void look(const world::FingerprintHost& effect);
-  static bool is_probe(const world::RunProgram& program) { return program.token == world::WorkToken{}; }
-  void run_program(const world::RunProgram& effect, Programs::Done done);
-  void start_work(const world::RunProgram& effect);
-  void end_work(world::WorkToken token);
 
   const Config& config() const { return config_; }
+  FolderRemovals& removals() { return removals_; }
+  HelperPrograms& programs() { return programs_; }
   PluginTasks& plugin_tasks() { return plugin_tasks_; }
 
   // Delivers later, so that whoever carries effects out is not called back in the middle of it.
@@ -123,8 +113,8 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
     });
   }
   // Runs `work` on a worker, in order for all with the same `lane`, and `then(Impl&, its result)` on the loop.
-  template <class Work, class Then>
-  void aside(const std::string& lane, Work work, Then then) {
+  template <class Work, class Finish>
+  void aside(const std::string& lane, Work work, Finish then) {
     asio::post(lanes_[std::hash<std::string>{}(lane) % lanes],
                [&loop = loop_, weak = weak_from_this(), work = std::move(work), then = std::move(then)]() mutable {
                  asio::post(loop, [weak, then = std::move(then), result = work()]() mutable {
@@ -151,13 +141,6 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
     std::optional<asio::steady_timer> kill_timer;
   };
 
-  // RemoveAllocDir has no answer, so core cannot try it again.
-  struct Removal {
-    std::uint64_t life = 0;  // as of a Task
-    asio::steady_timer pause;
-  };
-  void try_removal(const std::string& alloc_id, std::uint64_t life, int retries);
-
   // A fingerprint on its way: the machine's own part and each probe come by themselves.
   struct Look {
     world::HostFingerprinted host;
@@ -165,6 +148,12 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
     std::size_t missing = 0;
   };
   void look_further(const std::shared_ptr<Look>& look);
+
+  Aside for_parts() {
+    return [this](const std::string& lane, std::function<Then()> work) {
+      aside(lane, std::move(work), [](Impl&, Then then) { then(); });
+    };
+  }
 
   Task* find(const world::TaskKey& key, std::uint64_t life);
   Task& add(const world::TaskKey& key);
@@ -183,11 +172,10 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
   LaunchPad pad_;
   TaskScope scope_;
   std::map<world::TaskKey, Task> tasks_;
-  std::map<std::string, Removal> removals_;  // by allocation
   std::uint64_t lives_ = 0;
-  Programs programs_;
+  FolderRemovals removals_;
+  HelperPrograms programs_;
   PluginTasks plugin_tasks_;
-  std::map<world::WorkToken, std::uint64_t> work_;  // the program of each; 0 while it is being started
   asio::thread_pool workers_;
   std::vector<Strand> lanes_;
 };
@@ -333,65 +321,13 @@ void Host::Impl::order(const world::TaskKey& key, int signal) {
   if (task.waiting.size() < max_waiting_signals || signal == SIGKILL) task.waiting.push_back(signal);
 }
 
-void Host::Impl::remove_folders(const std::string& alloc_id) {
-  removals_.insert_or_assign(alloc_id, Removal{++lives_, asio::steady_timer(loop_)});
-  try_removal(alloc_id, lives_, 0);
-}
-
-void Host::Impl::try_removal(const std::string& alloc_id, std::uint64_t life, int retries) {
-  const auto is_wanted = [alloc_id, life](const Impl& self) {
-    const auto found = self.removals_.find(alloc_id);
-    return found != self.removals_.end() && found->second.life == life;
-  };
-  if (!is_wanted(*this)) return;
-  aside(
-      alloc_id, [&pad = pad_, alloc_id] { return remove_alloc_dir(pad.alloc_dir, pad.state_dir, alloc_id); },
-      [alloc_id, life, retries, is_wanted](Impl& self, bool is_removed) {
-        if (!is_wanted(self)) return;
-        if (is_removed || retries == max_removal_retries) return self.forget_removal(alloc_id);
-        asio::steady_timer& pause = self.removals_.at(alloc_id).pause;
-        pause.expires_after(core::base::Backoff{first_removal_pause}.after(retries));
-        pause.async_wait([weak = self.weak_from_this(), alloc_id, life, retries](const boost::system::error_code&) {
-          if (const auto host = weak.lock()) host->try_removal(alloc_id, life, retries + 1);
-        });
-      });
-}
-
-void Host::Impl::run_program(const world::RunProgram& effect, Programs::Done done) {
-  aside(
-      effect.inside ? effect.inside->alloc_id : "",
-      [&pad = pad_, effect] { return start_program(pad.state_dir, pad.path, effect); },
-      [effect, done = std::move(done)](Impl& self, std::expected<StartedProgram, Failure> started) mutable {
-        if (!started) return done({.token = effect.token, .error = started.error().text, .code = started.error().code});
-        const auto program = self.programs_.add(effect, std::move(*started), std::move(done));
-        if (is_probe(effect)) return;
-        const auto work = self.work_.find(effect.token);
-        if (work == self.work_.end()) return self.programs_.end(program);  // it was ended meanwhile
-        work->second = program;
-      });
-}
-
-void Host::Impl::start_work(const world::RunProgram& effect) {
-  work_[effect.token] = 0;
-  run_program(effect, [this](world::ProgramRan ran) {
-    if (work_.erase(ran.token) > 0) deliver_(std::move(ran));
-  });
-}
-
-void Host::Impl::end_work(world::WorkToken token) {
-  const auto found = work_.find(token);
-  if (found == work_.end()) return;
-  if (found->second != 0) programs_.end(found->second);
-  work_.erase(found);
-}
-
 void Host::Impl::look(const world::FingerprintHost& effect) {
   const auto look = std::make_shared<Look>();
   look->missing = effect.probes.size() + 1;
   for (const auto& probe : effect.probes) {
     world::RunProgram program{.argv = probe.argv, .timeout = probe_timeout, .output_limit = probe_output_limit};
     program.env = pad_.host_env;
-    run_program(program, [this, look, probe](world::ProgramRan ran) {
+    programs_.run(program, [this, look, probe](world::ProgramRan ran) {
       auto& result = look->probes[probe.name];
       result = {ran.exit_code, std::move(ran.output) + std::move(ran.errors), std::move(ran.error), "", ran.code};
       if (const auto path = find_program(probe.argv.empty() ? "" : probe.argv.front(), pad_.path)) {
@@ -423,7 +359,7 @@ Host::~Host() = default;
 void Host::carry_out(const world::FingerprintHost& effect) { impl_->look(effect); }
 
 void Host::carry_out(const world::MakeAllocDir& effect) {
-  impl_->forget_removal(effect.alloc_id);
+  impl_->removals().cancel(effect.alloc_id);
   impl_->aside_and_tell(effect.alloc_id, [alloc_dir = impl_->config().alloc_dir, effect = effect] {
     const std::string path = alloc_dir / effect.alloc_id;
     const int error = ::access(path.c_str(), F_OK) == 0 ? 0 : errno;
@@ -432,7 +368,7 @@ void Host::carry_out(const world::MakeAllocDir& effect) {
   });
 }
 
-void Host::carry_out(const world::RemoveAllocDir& effect) { impl_->remove_folders(effect.alloc_id); }
+void Host::carry_out(const world::RemoveAllocDir& effect) { impl_->removals().start(effect.alloc_id); }
 
 void Host::carry_out(const world::StartTask& effect) { impl_->start(effect); }
 void Host::carry_out(const world::RecoverTask& effect) { impl_->recover_task(effect); }
@@ -480,8 +416,8 @@ void Host::carry_out(const world::ReadTaskFile& effect) {
   impl_->aside_and_tell(effect.key.alloc_id,
                         [alloc_dir = impl_->config().alloc_dir, effect] { return read_task_file(alloc_dir, effect); });
 }
-void Host::carry_out(const world::RunProgram& effect) { impl_->start_work(effect); }
-void Host::carry_out(const world::EndWork& effect) { impl_->end_work(effect.token); }
+void Host::carry_out(const world::RunProgram& effect) { impl_->programs().carry_out(effect); }
+void Host::carry_out(const world::EndWork& effect) { impl_->programs().carry_out(effect); }
 
 void Host::carry_out(const world::MeasureHost& effect) {
   impl_->aside_and_tell("",

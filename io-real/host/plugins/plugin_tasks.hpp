@@ -10,6 +10,7 @@
 
 #include "core/world/plugin.hpp"
 #include "core/world/world.hpp"
+#include "io-real/host/aside.hpp"
 #include "io-real/host/cgroups/task_scope.hpp"
 #include "io-real/host/system/watched.hpp"
 #include "io-real/host/tasks/launch.hpp"
@@ -18,11 +19,6 @@ namespace io_real::host {
 
 class PluginTasks {
  public:
-  using Then = std::move_only_function<void()>;
-  /// Runs the work on a worker thread, in order for each allocation. Its result runs on the loop, unless this object
-  /// has been destroyed.
-  using Aside = std::function<void(const std::string& alloc_id, std::function<Then()> work)>;
-
   PluginTasks(boost::asio::io_context& loop, const LaunchPad& pad, TaskScope& scope, Aside aside,
               std::function<void(core::world::Event)> deliver);
 
