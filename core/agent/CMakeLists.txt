@@ -12,7 +12,7 @@ target_sources(core_agent
       requests/quick_reads.cpp requests/request_log.cpp requests/router.cpp requests/archive_transfers.cpp requests/server_requests.cpp
       requests/steps.cpp requests/view.cpp requests/watchers.cpp requests/writes.cpp
     rpc/certificate.cpp rpc/inbox.cpp rpc/known_servers.cpp rpc/node_paths.cpp rpc/peer_names.cpp rpc/regions.cpp
-      rpc/bulk.cpp rpc/rpc.cpp rpc/transport.cpp rpc/transport_tls.cpp
+      rpc/bulk.cpp rpc/connection.cpp rpc/rpc.cpp rpc/silence_judge.cpp rpc/transport.cpp rpc/transport_tls.cpp
     requests/audit_log.cpp rpc/admissions.cpp upkeep/backups.cpp upkeep/renewal.cpp
     streams/event_follows.cpp streams/exec_sessions.cpp streams/inspections.cpp streams/log_follows.cpp
       streams/monitors.cpp
@@ -28,7 +28,7 @@ target_sources(core_agent
       requests/request.hpp requests/request_log.hpp requests/router.hpp requests/archive_transfers.hpp requests/server_requests.hpp requests/steps.hpp
       requests/quick_reads.hpp requests/view.hpp requests/watchers.hpp requests/writes.hpp
     rpc/certificate.hpp rpc/inbox.hpp rpc/known_servers.hpp rpc/node_paths.hpp rpc/peer_names.hpp rpc/refused_by.hpp
-      rpc/regions.hpp rpc/bulk.hpp rpc/rpc.hpp rpc/silence.hpp rpc/transport.hpp
+      rpc/regions.hpp rpc/bulk.hpp rpc/connection.hpp rpc/rpc.hpp rpc/silence.hpp rpc/silence_judge.hpp rpc/transport.hpp
     requests/audit_log.hpp rpc/admissions.hpp upkeep/backups.hpp upkeep/renewal.hpp
     streams/event_follows.hpp streams/exec_sessions.hpp streams/inspections.hpp streams/log_follows.hpp
       streams/monitors.hpp

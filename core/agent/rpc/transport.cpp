@@ -13,12 +13,6 @@ using wire::rpc::FailureCode;
 namespace {
 
 constexpr ConnectionId own_connection{std::uint64_t{1} << 62};
-// Linux repeats a SYN after 1, 3 and 7 s, so a new attempt finds a returning peer sooner than a long one. Every eighth
-// attempt is long, for very slow links.
-constexpr Duration short_connect = 2s;
-constexpr unsigned attempts_per_long_connect = 8;
-constexpr std::size_t max_failing_peers = 1024;
-constexpr std::size_t max_queued_bulk_bytes = 256 << 20;
 
 bool is_read(const Body& body) {
   using namespace wire::rpc;
@@ -50,20 +44,9 @@ void Transport::accepted(Now now, world::StreamId stream, const Address& peer) {
 }
 
 std::string Transport::greet(ConnectionId id, Connection& connection, const Envelope& first) {
-  const auto* hello = base::get_if<wire::rpc::Hello>(&first.body);
-  if (hello == nullptr) return "the first frame is not a Hello";
-  if (hello->version != config_.hello.version)
-    return fmt::format("incompatible RPC protocol version {}, expected {}", hello->version, config_.hello.version);
-  if (connection.tls && config_.tls.verify_names) {
-    const auto role = role_of(connection.names, hello->region, config_.hello.region);
-    if (!role) return role.error();
-    connection.role = *role;
-  }
-  greetings_.erase({connection.greet_by, id});
-  connection.greeted = true;
-  connection.region = hello->region;
-  connection.takes_pieces = hello->takes_pieces && config_.hello.takes_pieces;
-  return {};
+  std::string why = connection.greet(first, config_.hello, config_.tls.verify_names);
+  if (why.empty()) greetings_.erase({connection.greet_by, id});
+  return why;
 }
 
 bool Transport::connected(world::StreamId stream, world::Effects& effects) {
@@ -107,7 +90,7 @@ bool Transport::received(Now now, world::StreamId stream, std::string_view bytes
     return true;
   }
 
-  if (!connection.accepted) failures_.erase(connection.peer);
+  if (!connection.accepted) judge_.heard(connection.peer);
   connection.watch.heard(now_);
   connection.unheard_bytes = 0;
   if (connection.prompt_calls > 0 || !connection.sender.is_idle()) connection.watch.expect_sign(now_);
@@ -119,7 +102,7 @@ bool Transport::received(Now now, world::StreamId stream, std::string_view bytes
     connection.receipt_due = now_ + SilenceWatch::receipt_interval;
     send(stream, {{}, true, connection.receiver.receipt()}, effects);
   }
-  send_pieces(stream, connection, effects);
+  connection.send_pieces(now_, stream, effects);
   close_when_done(now, stream, out, effects);
   return true;
 }
@@ -253,7 +236,7 @@ void Transport::drop(ConnectionId id, const std::string& reason, std::vector<Out
     out.push_back(Answered{call, Failure{"rpc error: " + reason, code}});
   }
   watched_.erase(id);
-  if (!connection.ready) note_failure(connection.peer);
+  if (!connection.ready) judge_.failed(connection.peer);
   // Another connection has taken a retired one's place: nobody was lost.
   const bool is_the_one = !connection.accepted && !connection.retired_until;
   if (is_the_one) opened_.erase(connection.peer);
@@ -292,64 +275,41 @@ void Transport::wake(Now now, std::vector<Output>& out, world::Effects& effects)
 }
 
 Instant Transport::look_at(const Connection& connection) const {
-  const SilenceWatch& watch = connection.watch;
-  if (connection.sender.queued_bytes() > max_queued_bulk_bytes) return now_;
-  if (connection.ready && !watch.is_pinged()) {
-    if (owes_nothing(connection)) return connection.retired_until.value_or(watch.overdue_at());
-    return watch.overdue_at() != Instant::never() ? watch.overdue_at() : watch.last_heard() + config_.keepalive;
-  }
-  // An earlier release sends no receipts, so it is silent while a large frame is on its way.
-  const bool may_be_reading = !connection.takes_pieces && connection.unheard_bytes > max_whole_frame_bytes;
-  const bool is_replaceable = !connection.accepted && !connection.retired_until && !may_be_reading;
-  if (connection.ready && !is_replaceable) return watch.pinged_at() + config_.call_timeout;
-
-  const unsigned failures = failures_.contains(connection.peer) ? failures_.at(connection.peer) : 0;
-  const Duration longest = regions_.contains(connection.peer) ? config_.region_patience : config_.call_timeout;
-  if (!connection.reached)
-    return watch.last_heard() + ((failures + 1) % attempts_per_long_connect == 0 ? longest : short_connect);
-  return (connection.ready ? watch.pinged_at() : watch.last_heard()) + std::min(watch.patience(failures), longest);
+  return judge_.due_at(now_, connection, regions_.contains(connection.peer));
 }
 
 void Transport::look(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects) {
-  Connection& connection = connections_.at(id);
-  const bool is_flooded = connection.sender.queued_bytes() > max_queued_bulk_bytes;
-  if (connection.ready && !is_flooded && !connection.watch.is_pinged()) {
-    ping(id, effects);
-  } else if (connection.ready && !is_flooded && !connection.accepted && !connection.retired_until) {
-    replace_silent(now, id, out, effects);
-  } else {
-    effects.push_back(world::CloseStream{id});
-    drop(id, is_flooded ? "write: send queue is full" : connection.ready ? "no answer" : "connect: no answer", out);
-  }
+  const Connection& connection = connections_.at(id);
+  const SilenceJudge::Verdict verdict = SilenceJudge::verdict(connection);
+  if (verdict == SilenceJudge::Verdict::ping) return ping(id, effects);
+  if (verdict == SilenceJudge::Verdict::replace) return replace_silent(now, id, out, effects);
+  const char* const silence = connection.ready ? "no answer" : "connect: no answer";
+  effects.push_back(world::CloseStream{id});
+  drop(id, connection.is_flooded() ? "write: send queue is full" : silence, out);
 }
 
 void Transport::replace_silent(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects) {
   Connection& connection = connections_.at(id);
-  if (!failures_.contains(connection.peer))
+  if (!judge_.is_failing(connection.peer))
     effects.push_back(world::Logged{world::LogLevel::warn,
                                     "nomad.rpc",
                                     "replacing a connection that has gone silent",
                                     {{"server", connection.peer.text()}}});
-  note_failure(connection.peer);
+  judge_.failed(connection.peer);
   for (const CallId call : std::set<CallId>(connection.calls)) {
     if (!pending_.at(call).is_read || pending_.at(call).streaming) continue;
     cancel(call, effects);
     out.push_back(Answered{call, Failure{"rpc error: no answer", FailureCode::unavailable}});
   }
   const Instant since = connection.watch.last_heard();
-  if (!owes_nothing(connection)) retire(now, id, out);
+  if (!connection.owes_nothing()) retire(now, id, out);
   // What has silenced this connection may have hit the idle ones too. Dialling again is faster than finding out.
   for (const auto& [address, other] : std::map<Address, ConnectionId>(opened_)) {
     const Connection& idle = connections_.at(other);
-    if (!idle.ready || !owes_nothing(idle) || idle.watch.last_heard() > since) continue;
+    if (!idle.ready || !idle.owes_nothing() || idle.watch.last_heard() > since) continue;
     effects.push_back(world::CloseStream{other});
     drop(other, "no answer", out);
   }
-}
-
-void Transport::note_failure(const Address& peer) {
-  if (failures_.size() >= max_failing_peers) failures_.clear();
-  ++failures_[peer];
 }
 
 Instant Transport::deadline() const {
@@ -399,8 +359,8 @@ std::optional<Failure> Transport::send(ConnectionId id, Envelope&& envelope, wor
   const bool is_bulk = frame.size() > max_whole_frame_bytes && envelope.call != CallId{} && connection.takes_pieces;
   if (is_bulk || connection.sender.has(key)) {
     connection.sender.add(now_, key, std::move(frame));
-    if (connection.sender.queued_bytes() > max_queued_bulk_bytes) watched_.insert(id);
-    send_pieces(id, connection, effects);
+    if (connection.is_flooded()) watched_.insert(id);
+    connection.send_pieces(now_, id, effects);
   } else if (connection.ready) {
     effects.push_back(world::SendStream{id, std::move(frame)});
   } else if (connection.waiting.size() + frame.size() <= config_.max_waiting_bytes) {
@@ -411,13 +371,6 @@ std::optional<Failure> Transport::send(ConnectionId id, Envelope&& envelope, wor
                    FailureCode::not_sent};
   }
   return {};
-}
-
-void Transport::send_pieces(ConnectionId id, Connection& connection, world::Effects& effects) {
-  while (const auto piece = connection.sender.next(now_)) {
-    effects.push_back(world::SendStream{id, encode_frame(*piece)});
-    connection.watch.expect_sign(now_);
-  }
 }
 
 CallId Transport::start(Now now, ConnectionId id, Body&& body, Duration wait, world::Effects& effects) {

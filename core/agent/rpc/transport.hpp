@@ -19,9 +19,11 @@
 #include <vector>
 
 #include "core/agent/rpc/bulk.hpp"
+#include "core/agent/rpc/connection.hpp"
 #include "core/agent/rpc/peer_names.hpp"
 #include "core/agent/rpc/refused_by.hpp"
 #include "core/agent/rpc/silence.hpp"
+#include "core/agent/rpc/silence_judge.hpp"
 #include "core/base/address.hpp"
 #include "core/base/metric.hpp"
 #include "core/wire/rpc/framing.hpp"
@@ -80,7 +82,8 @@ class Transport {
   };
   using Output = std::variant<Asked, Answered, Identified, Lost, Replaced>;
 
-  explicit Transport(Config config) : config_(std::move(config)) {}
+  explicit Transport(Config config)
+      : config_(std::move(config)), judge_({config_.call_timeout, config_.keepalive, config_.region_patience}) {}
 
   // Handlers for network events. connected(), received() and closed() return false for a stream that this Transport
   // does not own.
@@ -154,37 +157,7 @@ class Transport {
   }
 
  private:
-  struct Connection {
-    bool accepted = false;
-    bool ready = false;
-    std::string node_id{};  // node ID of the dialing side
-    bool greeted = false;
-    Instant greet_by = Instant::never();
-    std::string region{};  // region of the dialing side
-    Address peer;
-    wire::rpc::FrameReader reader;
-    std::string waiting;  // data to send once the connection is ready
-    std::set<wire::rpc::CallId> calls;
-    bool tls = false;                  // TLS is in use or being negotiated
-    bool reached = false;              // TCP has connected; the TLS handshake may be incomplete
-    std::vector<std::string> names{};  // names in the peer's certificate
-    PeerRole role = PeerRole::any;
-    // Set when the connection is replaced. The connection closes after its last reply, but not before this time.
-    std::optional<Instant> retired_until{};
-    std::set<wire::rpc::CallId> answering{};  // the peer's pending calls on an outbound connection
-    Instant plain_until = Instant::never();   // new plaintext calls are rejected after this time
-    SilenceWatch watch{};
-    std::size_t prompt_calls = 0;   // those of `calls` that the peer should answer without waiting
-    std::size_t unheard_bytes = 0;  // sent since the peer was last heard
-    bool takes_pieces = false;      // the peer knows Piece and Receipt
-    BulkSender sender{};
-    BulkReceiver receiver{};
-    Instant bulk_moved{};  // when a part of a large frame last arrived at either end
-    Instant receipt_due{};
-    std::string server_id{};  // of the peer, once the connection has carried a Raft message
-
-    std::size_t held() const { return reader.held() + receiver.held(); }
-  };
+  using Connection = RpcConnection;
   struct Pending {
     ConnectionId connection;
     Instant deadline;
@@ -202,7 +175,6 @@ class Transport {
   std::string why_not_dialled(Now now, const Address& to) const;
   /// Creates a call that fails immediately with `why`.
   wire::rpc::CallId fail_at_once(Now now, std::string why);
-  void send_pieces(ConnectionId id, Connection& connection, world::Effects& effects);
   /// Checks and handles one message. Returns why the connection must be closed, or an empty string.
   std::string admit(Now now, ConnectionId id, Connection& connection, wire::rpc::Envelope&& envelope,
                     std::vector<Output>& out, world::Effects& effects);
@@ -217,7 +189,6 @@ class Transport {
   void replace_silent(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects);
   void watch_way_back(Connection& inbound, const wire::rpc::Body& body, world::Effects& effects);
   void ping(ConnectionId id, world::Effects& effects);
-  void note_failure(const Address& peer);
   void drop(ConnectionId id, const std::string& reason, std::vector<Output>& out);
   world::Effect opening(ConnectionId id, const Connection& connection) const;
   /// Returns an error if the connection violates the TLS settings, or else an empty string.
@@ -229,9 +200,6 @@ class Transport {
   bool is_news(Now now, const Connection& connection, const std::string& what);
   void retire(Now now, ConnectionId id, std::vector<Output>& out);
   void close_when_done(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects);
-  static bool owes_nothing(const Connection& connection) {
-    return connection.calls.empty() && connection.answering.empty() && connection.sender.is_idle();
-  }
 
   Config config_;
   std::map<ConnectionId, Connection> connections_;
@@ -243,7 +211,7 @@ class Transport {
   std::size_t held_bytes_ = 0;              // bytes buffered by the frame readers
   std::map<Address, std::string> regions_;  // the region of each remote server
   std::set<ConnectionId> watched_;          // outbound connections, and inbound ones with calls of ours
-  std::map<Address, unsigned> failures_;    // connections in a row that brought no sign of life
+  SilenceJudge judge_;
   std::vector<wire::rpc::Envelope> own_messages_;
   Instant now_;
   RefusedBy refused_by_;

@@ -133,7 +133,7 @@ void Transport::retire(Now now, ConnectionId id, std::vector<Output>& out) {
 void Transport::close_when_done(Now now, ConnectionId id, std::vector<Output>& out, world::Effects& effects) {
   const auto found = connections_.find(id);
   if (found == connections_.end() || !found->second.retired_until) return;
-  if (!owes_nothing(found->second) || now.instant < *found->second.retired_until) return;
+  if (!found->second.owes_nothing() || now.instant < *found->second.retired_until) return;
   effects.push_back(world::CloseStream{id});
   drop(id, "replaced by another connection", out);
 }
