@@ -10,7 +10,6 @@
 #include "core/server/consensus/repeated_dispatch.hpp"
 #include "core/server/world_effects.hpp"
 #include "core/state/limits.hpp"
-#include "core/wire/protobuf/protobuf.hpp"
 
 namespace core::server {
 namespace {
@@ -20,19 +19,6 @@ constexpr std::size_t max_gathered = 1024;
 constexpr std::size_t max_gathered_bytes = 1 << 20;
 // As stored: compressed, this is about 500 allocations.
 constexpr std::size_t max_bytes_applied_at_once = 64 << 10;
-constexpr std::size_t max_told_waiting = 64;  // things that wait for older servers: of more the log is not told
-
-// A job's second group is no other thing than its first.
-std::string without_places(const std::string& path) {
-  std::string out;
-  bool inside = false;
-  for (const char c : path) {
-    if (c == '[') inside = true;
-    if (!inside) out += c;
-    if (c == ']') inside = false;
-  }
-  return out;
-}
 
 // Freeing a million rows takes seconds. A worker gets the last copy of a large state that is about to be replaced.
 void free_elsewhere(const state::State& state, const Consensus::Tokens& tokens, world::Effects& effects) {
@@ -57,7 +43,8 @@ Consensus::Consensus(Config config, Rng rng, Tokens tokens)
       tokens_(std::move(tokens)),
       wal_({.directory = config_.directory, .marker = config_.marker, .segment_bytes = config_.segment_bytes}),
       snapshots_(config_.snapshots, rng_.fork()),
-      witness_(folder_of(config_.directory), config_.commit_mark) {}
+      witness_(folder_of(config_.directory), config_.commit_mark),
+      level_gate_(config_.level, config_.version) {}
 
 void Consensus::recover(Now now, const world::DirectoryRead& log, const world::DirectoryRead& snapshots,
                         const std::optional<Recovery>& forced, std::vector<Output>& out, world::Effects& effects) {
@@ -272,30 +259,10 @@ void Consensus::bootstrap(Now now, raft::Configuration configuration, std::vecto
   run(now, raft::Bootstrap{std::move(configuration)}, out, effects);
 }
 
-std::uint32_t Consensus::level() const {
-  const std::uint32_t own = known_level(config_.level);
-  if (region_.level == 0) return own;
-  // What stands in the log already keeps no server out that is not out.
-  return std::min(own, std::max(region_.level, state_.level().level));
-}
+std::uint32_t Consensus::level() const { return level_gate_.level(state_.level().level); }
 
 void Consensus::know(RegionLevel region, world::Effects& effects) {
-  if (region == region_) return;
-  const std::uint32_t before = level();
-  region_ = std::move(region);
-  if (level() <= before || waiting_.empty()) return;
-  waiting_.clear();
-  log(effects, world::LogLevel::info, "nomad", "enabling features that were waiting for older servers to be upgraded",
-      {{"level", std::to_string(level())}});
-}
-
-// Once for each thing.
-void Consensus::tell_waiting(const std::string& what, bool left_out, world::Effects& effects) {
-  if (waiting_.size() >= max_told_waiting || !waiting_.insert(without_places(what)).second) return;
-  log(effects, world::LogLevel::warn, "nomad",
-      left_out ? "omitting a field that some servers do not support until they are upgraded"
-               : "rejecting a write that some servers do not support until they are upgraded",
-      {{"what", without_places(what)}, {"servers", region_.older}});
+  level_gate_.know(std::move(region), state_.level().level, effects);
 }
 
 raft::ProposalId Consensus::propose(Now now, state::Command command, std::vector<Output>& out, world::Effects& effects,
@@ -309,22 +276,11 @@ raft::ProposalId Consensus::propose(Now now, state::Command command, std::vector
       return id;
     }
   }
-  auto encoded = encode_command({std::move(command)}, level(), wish, config_.version, state_.level().level);
+  auto encoded = level_gate_.encode(std::move(command), wish, state_.level().level, effects);
   if (!encoded) {
-    tell_waiting(encoded.error(), false, effects);
-    out.push_back(ProposalFailed{id, fmt::format("{} is not supported by all servers in the region and would be lost "
-                                                 "on: {}. Upgrade them first, or do not use it",
-                                                 encoded.error(), region_.older)});
+    out.push_back(ProposalFailed{id, std::move(encoded.error())});
     return id;
   }
-  // Only so large an entry can have more items than its readers take. What users write was checked (row_limits.hpp).
-  if (wish == Wish::of_a_server && encoded->plain_bytes > wire::protobuf::max_elements) {
-    if (const auto read = decode_command({.kind = encoded->kind, .payload = encoded->payload}); !read) {
-      out.push_back(ProposalFailed{id, "command is too large for one log entry: " + read.error().error});
-      return id;
-    }
-  }
-  for (const std::string& what : encoded->left_out) tell_waiting(what, true, effects);
   if (config_.pure_results != nullptr) encoded->payload = config_.pure_results->shared(std::move(encoded->payload));
   gathered_bytes_ += encoded->payload->size();
   gathered_.proposals.push_back({id, std::move(encoded->payload), encoded->kind});

@@ -18,6 +18,7 @@
 #include "core/raft/raft.hpp"
 #include "core/server/consensus/commit_witness.hpp"
 #include "core/server/consensus/entries.hpp"
+#include "core/server/consensus/level_gate.hpp"
 #include "core/server/consensus/log_write.hpp"
 #include "core/server/consensus/pure_results.hpp"
 #include "core/server/consensus/raft_metrics.hpp"
@@ -172,7 +173,6 @@ class Consensus {
   void run(Now now, const raft::Event& event, std::vector<Output>& out, world::Effects& effects);
   void stop(std::string reason, std::vector<Output>& out);
   void carry(raft::Effect& effect, std::vector<Output>& out, world::Effects& effects);
-  void tell_waiting(const std::string& what, bool left_out, world::Effects& effects);
   void apply(const raft::Entry& entry, std::vector<Output>& out, world::Effects& effects);
   void share_payloads(std::vector<raft::Entry>& entries) const;
   bool may_deliver(const raft::ServerId& from, const raft::Message& message, std::vector<Output>& out,
@@ -211,8 +211,7 @@ class Consensus {
   };
   std::deque<Accepted> accepted_;  // proposals of ours in the log, not yet applied, by index
   bool broken_ = false;
-  RegionLevel region_;
-  std::set<std::string> waiting_;  // for older servers, as far as the log was told
+  LevelGate level_gate_;
   RaftNotes notes_;
   RaftMetrics metrics_;
   std::shared_ptr<const model::UnwrappedKeys> unwrapped_keys_;
