@@ -25,15 +25,23 @@ sys.path.append(str(ROOT / "packaging"))
 import manual  # noqa: E402
 
 _TABLE = re.compile(r"(?<=<!-- table: )([\w-]+)( -->\n)(.*?)(?=<!-- end of table -->)", re.DOTALL)
+_NO_SUBJECT = "## Without a subject"
 
 
-def library() -> str:
-    """Returns a Markdown table of all scenarios, using each file's leading comment as its description."""
-    rows = ["| scenario | description |", "| --- | --- |"]
-    for path in sorted((ROOT / "scenarios").glob("*.yaml")):
+def library(old: str) -> str:
+    """Returns a table of scenarios for each subject, using each file's leading comment as its description. A scenario
+    stays under the heading that it has in `old`."""
+    stories = {}
+    for path in (ROOT / "scenarios").glob("*.yaml"):
         story = itertools.takewhile(lambda line: line.startswith("#"), path.read_text(encoding="utf-8").splitlines())
-        rows.append(f"| `{path.stem}` | {' '.join(line.strip('# ') for line in story)} |")
-    return "\n".join(rows)
+        stories[path.stem] = " ".join(line.strip("# ") for line in story)
+    subjects = {heading: re.findall(r"^\| `([^`]+)`", rows, re.MULTILINE)
+                for heading, rows in re.findall(r"^(## .*)\n((?:(?!## ).*\n)*)", old, re.MULTILINE) if heading != _NO_SUBJECT}
+    tables = ""
+    for heading, names in [*subjects.items(), (_NO_SUBJECT, list(stories))]:
+        if rows := "".join(f"| `{name}` | {stories.pop(name)} |\n" for name in sorted(names) if name in stories):
+            tables += f"{heading}\n\n| scenario | description |\n| --- | --- |\n{rows}\n"
+    return tables
 
 
 def help_sections(program: str, names: list[str]) -> str:
@@ -51,10 +59,10 @@ def output_of(*command: str) -> str:
     return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
 
 
-def generate(name: str) -> str:
+def generate(name: str, old: str = "") -> str:
     match name:
         case "library":
-            return library()
+            return library(old)
         case "environment":
             return environment.tables(ROOT)
         case "help":
@@ -72,7 +80,7 @@ def main() -> int:
     stale = []
     for path in [*sorted((ROOT / "docs").rglob("*.md")), ROOT / "scenarios" / "README.md"]:
         text = path.read_text(encoding="utf-8")
-        fresh = _TABLE.sub(lambda found: f"{found[1]}{found[2]}{generate(found[1]).strip()}\n", text)
+        fresh = _TABLE.sub(lambda found: f"{found[1]}{found[2]}{generate(found[1], found[3]).strip()}\n", text)
         if fresh == text:
             continue
         stale.append(str(path.relative_to(ROOT)))
@@ -80,7 +88,10 @@ def main() -> int:
             path.write_text(fresh, encoding="utf-8")
     if stale and not write:
         print(f"generated tables are out of date in {', '.join(stale)}; run scripts/manual")
-    return 1 if stale and not write else 0
+    has_strays = _NO_SUBJECT in (ROOT / "scenarios" / "README.md").read_text(encoding="utf-8")
+    if has_strays:
+        print(f'scenarios/README.md: move each row under "{_NO_SUBJECT}" to the table of its subject')
+    return 1 if (stale or has_strays) and not write else 0
 
 
 if __name__ == "__main__":
