@@ -11,7 +11,7 @@ from typing import Any
 
 import features
 import keep
-import kept
+import kept_managed
 import namespaces
 import releases
 import support
@@ -30,7 +30,7 @@ def lacking(wanted: Any, found: Any, place: str) -> list[str]:
     return out
 
 
-class CallsTest(kept.TestCase):
+class CallsTest(kept_managed.TestCase):
     def setUp(self) -> None:
         super().setUp()
         self.calls = {}
@@ -55,16 +55,24 @@ class CallsTest(kept.TestCase):
         for release in releases.AFTER_FIRST:
             self.assertEqual(set(self.calls[release.commit]["all_routes"]) - now, set(), release.commit)
 
+    def assert_fields_and_outputs(self, routes: Any, answers: Any, recorded: Any, outputs: Any, commit: str) -> None:
+        self.assertEqual([one for path, fields in routes.items()
+                          for one in lacking(fields, keep.skeleton(answers[path]), path)], [], commit)
+        # A table may get more columns at its end.
+        self.assertEqual([f"{command}: {label}" for command, labels in recorded.items() for label in labels
+                          if not any(f"{now} | ".startswith(f"{label} | ") for now in outputs[command])], [], commit)
+
+    def test_fields_and_outputs_of_a_managed_cluster(self) -> None:
+        answers, outputs = features.managed_answers_and_outputs(self.opened(releases.ALL[-1].commit))
+        for commit, _ in releases.since(releases.V0_5):
+            calls = self.calls[commit]
+            self.assert_fields_and_outputs(calls["managed_routes"], answers, calls["managed_outputs"], outputs, commit)
+
     def test_fields_and_outputs_of_later_features(self) -> None:
-        agent, ids = features.start_agent(self)
-        answers, outputs = features.answers(agent, ids), features.outputs(self, agent, ids)
+        answers, outputs = features.answers_and_outputs(self)
         for release in releases.AFTER_FIRST:
             calls = self.calls[release.commit]
-            self.assertEqual([one for path, fields in calls["feature_routes"].items()
-                              for one in lacking(fields, keep.skeleton(answers[path]), path)], [], release.commit)
-            # A table may get more columns at its end.
-            self.assertEqual([f"{command}: {label}" for command, labels in calls["outputs"].items() for label in labels
-                              if not any(f"{now} | ".startswith(f"{label} | ") for now in outputs[command])], [], release.commit)
+            self.assert_fields_and_outputs(calls["feature_routes"], answers, calls["outputs"], outputs, release.commit)
 
     def test_routes_fields_and_exit_codes(self) -> None:
         agent = self.agent("one", SERVER + CLIENT).start().answers()

@@ -38,6 +38,27 @@ capability {
   attachment_mode = "file-system"
 }
 """
+QUEUE = """
+node_pool "night" {
+  batch_queue {
+    dynamic_priority {
+      calc_interval = "1s"
+      tenant_fairshare { tenant_type = "namespace" }
+      age {
+        weight = 10
+        max    = "1h"
+      }
+      job_size {
+        cpu_weight    = 1
+        cpu_max       = 1000
+        memory_weight = 1
+        memory_max    = 1000
+      }
+    }
+  }
+}
+"""
+DEPENDENCY = 'dependency {\n timeout = "0s"\n job {\n name = "missing"\n }\n}'
 # A name in braces stands for the ID of that object.
 ROUTES = """
 jobs/statuses job/web job/web/deployments job/web/deployment job/web/submission?version=0 job/web/actions job/web/services
@@ -59,6 +80,10 @@ scaling policy list, var list -out=table, var get -out=table word, acl policy li
 acl role list, acl auth-method list, acl binding-rule list, volume status -type=host, volume status -type=host {volume},
 operator root keyring list, operator problems, operator rebalance
 """.replace("\n", " ").strip().split(", ")
+BATCH_ROUTES = ["job/work/runs", "job/later/gate", "history", "queue/jobs?node_pool=night", "queue/status?node_pool=night"]
+BATCH_COMMANDS = ["operator history", "job status work", "queue jobs -node-pool=night", "queue status -node-pool=night"]
+MANAGED_ROUTES = ["cluster/ca", "cluster/members", "cluster/tokens", "cluster/credentials/{key}"]
+MANAGED_COMMANDS = ["cluster members", "cluster token list", "connection list"]
 
 
 def start_agent(test: kept.TestCase) -> tuple[Any, dict[str, str]]:
@@ -87,8 +112,14 @@ def start_agent(test: kept.TestCase) -> tuple[Any, dict[str, str]]:
     return agent, {name: agent.read(f"/v1/{path}")[0]["ID"] for name, path in lists.items()}
 
 
-def answers(agent: Any, ids: dict[str, str]) -> dict[str, Any]:
-    return {f"/v1/{route}": agent.read(f"/v1/{route.format(**ids)}") for route in ROUTES}
+def add_batch_work(test: kept.TestCase, agent: Any) -> None:
+    """Adds a finished run, a job that waits for a dependency, and a queue."""
+    test.command(agent, "node", "pool", "apply", "-", stdin=QUEUE)
+    for name, more in (("work", "parameterized {}"), ("later", DEPENDENCY), ("queued", 'node_pool = "night"')):
+        test.command(agent, "job", "run", "-detach", "-", stdin=support.job(name, "true", "batch", more=more))
+    test.command(agent, "job", "dispatch", "-detach", "work")
+    wait_until(lambda: agent.read("/v1/job/work/runs")["LastSuccess"], "the run has a result")
+    wait_until(lambda: agent.read("/v1/queue/status?node_pool=night")["Status"], "the queue has a tenant")
 
 
 def labels(output: str) -> list[str]:
@@ -96,10 +127,28 @@ def labels(output: str) -> list[str]:
     found = set(re.findall(r"^([A-Z][A-Za-z ]*?) += ", output, re.MULTILINE))
     for line in output.splitlines():
         columns = re.split(r"  +", line.strip())
-        if len(columns) > 1 and all(re.fullmatch(r"[A-Z][A-Za-z /]*", column) for column in columns):
+        if len(columns) > 1 and all(re.fullmatch(r"[A-Z][A-Za-z /()]*", column) for column in columns):
             found.add(" | ".join(columns))
     return sorted(found)
 
 
-def outputs(test: kept.TestCase, agent: Any, ids: dict[str, str]) -> dict[str, list[str]]:
-    return {command: labels(test.command(agent, *command.format(**ids).split())) for command in COMMANDS}
+def answers_and_outputs(test: kept.TestCase) -> tuple[dict[str, Any], dict[str, list[str]]]:
+    """Returns the response of each route, and the labels of each command."""
+    agent, ids = start_agent(test)
+    answers, outputs = {}, {}
+
+    def look(routes: list[str], commands: list[str]) -> None:
+        answers.update({f"/v1/{route}": agent.read(f"/v1/{route.format(**ids)}") for route in routes})
+        outputs.update({command: labels(test.command(agent, *command.format(**ids).split())) for command in commands})
+
+    look(ROUTES, COMMANDS)
+    add_batch_work(test, agent)  # afterwards, because the queued job is a problem for `operator problems`
+    look(BATCH_ROUTES, BATCH_COMMANDS)
+    return answers, outputs
+
+
+def managed_answers_and_outputs(machine: Any) -> tuple[dict[str, Any], dict[str, list[str]]]:
+    machine.type("cluster", "token", "create")  # the stored one may have expired
+    key = machine.read("/v1/cluster/members")[0]["KeyID"]
+    return ({f"/v1/{route}": machine.read(f"/v1/{route.format(key=key)}") for route in MANAGED_ROUTES},
+            {command: labels(machine.type(*command.split())) for command in MANAGED_COMMANDS})

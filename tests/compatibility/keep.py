@@ -2,14 +2,16 @@
 
     NOMAD_BIN=... NOMAD_SIM_BIN=... PYTHONPATH=tests/e2e python3 tests/compatibility/keep.py RELEASE
 
-Writes RELEASE-cluster.tar.xz, RELEASE-tasks.tar.xz and RELEASE-calls.json next to this file (README.md). The list of
-routes comes from the manual, so this checkout must be at the release. Requires root, because it creates namespaces.
+Writes RELEASE-cluster.tar.xz, RELEASE-tasks.tar.xz and RELEASE-calls.json next to this file (README.md), where
+RELEASE-managed.tar.xz must already be. The list of routes comes from the manual, so this checkout must be at the release.
+Requires root, because it creates namespaces.
 """
 
 from __future__ import annotations
 
 import json
 import os
+import pathlib
 import re
 import subprocess
 import sys
@@ -18,6 +20,7 @@ from typing import Any
 
 import features
 import kept
+import kept_managed
 import kept_tasks
 import namespaces
 import releases
@@ -112,6 +115,16 @@ class KeepTasks(kept_tasks.TestCase):
         subprocess.run(["tar", "-cJf", os.path.join(HERE, f"{sys.argv[1]}-tasks.tar.xz"), "-C", self.kept, "."], check=True)
 
 
+class KeepManaged(kept_managed.TestCase):
+    def runTest(self) -> None:
+        answers, outputs = features.managed_answers_and_outputs(self.opened(sys.argv[1]))
+        path = pathlib.Path(HERE, f"{sys.argv[1]}-calls.json")
+        calls = json.loads(path.read_text(encoding="utf-8"))
+        calls["managed_routes"] = {route: skeleton(answer) for route, answer in answers.items()}
+        calls["managed_outputs"] = outputs
+        path.write_text(json.dumps(calls, indent=1) + "\n", encoding="utf-8")
+
+
 class Keep(kept.TestCase):
     def runTest(self) -> None:
         release = sys.argv[1]
@@ -131,10 +144,10 @@ class Keep(kept.TestCase):
         leader.running("steady")
         answers = {re.sub(r"[0-9a-f]{8}-[0-9a-f-]{27}", "ID", path): skeleton(leader.read(path))
                    for path in routes(leader)}
-        agent, ids = features.start_agent(self)
+        feature_answers, outputs = features.answers_and_outputs(self)
         calls = {"commands": commands(), "routes": answers, "scenarios": scenario_keys(), "all_routes": all_routes(),
-                 "feature_routes": {path: skeleton(answer) for path, answer in features.answers(agent, ids).items()},
-                 "outputs": features.outputs(self, agent, ids)}
+                 "feature_routes": {path: skeleton(answer) for path, answer in feature_answers.items()},
+                 "outputs": outputs}
         with open(os.path.join(HERE, f"{release}-calls.json"), "w", encoding="utf-8") as file:
             json.dump(calls, file, indent=1)
             file.write("\n")
@@ -157,4 +170,4 @@ if __name__ == "__main__":
     tempfile.tempdir = "/tmp"
     import unittest
 
-    sys.exit(not unittest.TextTestRunner().run(unittest.TestSuite([Keep(), KeepTasks()])).wasSuccessful())
+    sys.exit(not unittest.TextTestRunner().run(unittest.TestSuite([Keep(), KeepManaged(), KeepTasks()])).wasSuccessful())

@@ -31,7 +31,7 @@ class KeptTest(kept.TestCase):
     def assert_answers(self, agent: Any) -> None:
         """Compares API responses with the recorded ones: ACLs, variables, keys, namespace, node pool and job source."""
         lines = [line.split("\t") for line in self.read_kept("answers.tsv").splitlines()]
-        self.assertEqual(len(lines), 9 if self.release.before(releases.V0_4) else 11)
+        self.assertEqual(len(lines), {releases.V0_2: 9, releases.V0_3: 9, releases.V0_4: 11, releases.V0_5: 16}[self.release])
         self.assertEqual([one for path, was in lines for one in kept.differences(json.loads(was), agent.read(path), path)], [])
 
     def assert_three_servers(self, release: str) -> None:
@@ -75,13 +75,14 @@ class LaterReleaseCases:
         wait_until(lambda: self.events(agent, alloc, "t").count("Started") == 2, "the task that was killed runs again")
         self.assertEqual(len(agent.allocs("stopped", "complete")), 1)
 
-    def test_its_history_starts_only_on_request(self) -> None:
+    def test_its_history_goes_on_or_starts_only_on_request(self) -> None:
         agent = self.opened()
         self.run_job(agent, "before")
         agent.running("before")
         self.assertEqual(agent.nomad("job", "stop", "-detach", "before")[0], 0)
-        self.assertEqual(agent.read("/v1/history"), {"Enabled": False, "Entries": []})  # so it can still be downgraded
-        self.assertEqual(agent.nomad("operator", "history", "-start")[0], 0)
+        if self.release.before(releases.V0_5):
+            self.assertEqual(agent.read("/v1/history"), {"Enabled": False, "Entries": []})  # so it can still be downgraded
+            self.assertEqual(agent.nomad("operator", "history", "-start")[0], 0)
         self.run_job(agent, "after")
         self.assertEqual(agent.read("/v1/history?job=after")["Entries"][-1]["Kind"], "submitted")
 
@@ -161,10 +162,9 @@ class LaterReleaseCases:
 releases.add_cases(globals(), LaterReleaseCases, KeptTest)
 
 
-class CarefulServiceTest(KeptTest):
-    """Only the archive of 0.4.0 has a service with a sticky volume and a failing check."""
+class CarefulServiceCases:
+    """From 0.4.0 on, an archive has a service with a sticky volume and a failing check."""
 
-    release = releases.V0_4
     opened = LaterReleaseCases.opened
 
     def test_it_keeps_its_claim_and_does_not_serve(self) -> None:
@@ -173,6 +173,49 @@ class CarefulServiceTest(KeptTest):
         wait_until(lambda: self.events(agent, alloc, "t").count("Started") == 2, "the task that was killed runs again")
         self.assertEqual([claim["AllocName"] for claim in agent.read("/v1/volumes/claims")], [alloc["Name"]])
         self.assertEqual(len(agent.read(f"/v1/allocation/{alloc['ID']}")["UnhealthyChecks"]), 1)
+
+
+releases.add_cases(globals(), CarefulServiceCases, KeptTest, releases.V0_4)
+
+
+class WaitingJobCases:
+    """From 0.5.0 on, an archive has results of runs, and jobs that wait for a dependency, a slot and their turn."""
+
+    opened = LaterReleaseCases.opened
+
+    def test_a_job_waits_until_its_dependency_completes(self) -> None:
+        agent = self.opened()
+        agent.running("runs")
+        self.assertEqual((agent.read("/v1/job/after/gate")["Stage"], agent.allocs("after")), ("dependency", []))
+        self.run_job(agent, "not-yet", script="true", kind="batch")
+        agent.running("after")
+
+    def test_a_child_waits_until_its_slot_is_free(self) -> None:
+        agent = self.opened()
+        children = {job["Status"]: job["ID"] for job in json.loads(self.read_kept("jobs.json")) if job["ParentID"] == "limited"}
+        alloc, = agent.running(children["running"])
+        wait_until(lambda: self.events(agent, alloc, "t").count("Started") == 2, "the task that was killed runs again")
+        self.assertEqual(agent.allocs(children["pending"]), [])
+        self.command(agent, "job", "stop", "-detach", children["running"])
+        agent.running(children["pending"])
+
+    def test_a_queue_keeps_its_order(self) -> None:
+        agent = self.opened()
+        queued = ["queued-1", "queued-2"]
+        self.assertEqual(re.findall(r"queued-\d", self.command(agent, "queue", "jobs", "-p", "-node-pool=night")), queued)
+        self.agent("night", CLIENT + f'client {{\n node_pool = "night"\n servers = ["127.0.0.1:{agent.rpc}"]\n}}\n').start()
+        first, second = (agent.in_state(job, "complete")[0] for job in queued)
+        self.assertLess(first["CreateIndex"], second["CreateIndex"])
+
+    def test_a_new_result_joins_the_stored_one(self) -> None:
+        agent = self.opened()
+        stored, = agent.read("/v1/job/asked/runs")["Runs"]
+        self.command(agent, "job", "dispatch", "-wait", "asked")
+        runs = wait_until(lambda: len(found := agent.read("/v1/job/asked/runs")["Runs"]) == 2 and found, "there are two runs")
+        self.assertIn(stored, runs)
+
+
+releases.add_cases(globals(), WaitingJobCases, KeptTest, releases.V0_5)
 
 
 class FirstReleaseTest(KeptTest):

@@ -1,4 +1,4 @@
-"""Imitates a task supervisor of releases 0.2.0 to 0.4.0, which keeps running when the agent is upgraded.
+"""Imitates a task supervisor of releases 0.2.0 to 0.5.0, which keeps running when the agent is upgraded.
 
 It takes the same arguments, `__supervise ALLOC TASK RECORD`, and reads the task's command as JSON from stdin. It
 follows the same protocol: a queued SIGRTMIN carries the signal for the task, other signals are ignored, and the task's

@@ -20,7 +20,8 @@ V0_1 = Release("291b285", "0.1.0")
 V0_2 = Release("520e35f", "0.2.0")
 V0_3 = Release("2255b62", "0.3.0")
 V0_4 = Release("28ae62c6", "0.4.0")
-ALL = (V0_1, V0_2, V0_3, V0_4)
+V0_5 = Release("b594be3f", "0.5.0")
+ALL = (V0_1, V0_2, V0_3, V0_4, V0_5)
 # The first release had no ACLs, variables, deployments or Docker tasks, so it has fewer files and tests of its own.
 AFTER_FIRST = ALL[1:]
 
@@ -38,8 +39,12 @@ def of_program(program: str) -> Release:
     raise SystemExit(f"{program} is not the program of release {versions}. Its version is:\n{output}")
 
 
-def add_cases(module: dict[str, object], cases: type, base: type) -> None:
-    """Adds a test class with `cases` to `module` for each release after the first, such as `Release520e35fTest`."""
-    for release in AFTER_FIRST:
-        name = f"Release{release.commit}Test"
+def since(first: Release) -> tuple[Release, ...]:
+    return ALL[ALL.index(first):]
+
+
+def add_cases(module: dict[str, object], cases: type, base: type, first: Release = V0_2) -> None:
+    """Adds a test class with `cases` to `module` for `first` and each later release, such as `TaskCases520e35f`."""
+    for release in since(first):
+        name = f"{cases.__name__}{release.commit}"
         module[name] = type(name, (cases, base), {"release": release, "__module__": module["__name__"]})

@@ -8,7 +8,7 @@ if(TARGET nomad AND TARGET nomad-sim)
   foreach(file IN LISTS compatibility_tests)
     get_filename_component(name ${file} NAME_WE)
     add_test(NAME compatibility.${name} COMMAND ${Python3_EXECUTABLE} ${file} -v)
-    set_tests_properties(compatibility.${name} PROPERTIES TIMEOUT 300 COST 100 LABELS processes SKIP_RETURN_CODE 77 ENVIRONMENT
+    set_tests_properties(compatibility.${name} PROPERTIES TIMEOUT 600 COST 100 LABELS processes SKIP_RETURN_CODE 77 ENVIRONMENT
       "NOMAD_BIN=$<TARGET_FILE:nomad>;NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>;PYTHONDONTWRITEBYTECODE=1;PYTHONPATH=${CMAKE_CURRENT_SOURCE_DIR}/e2e")
   endforeach()
 endif()
