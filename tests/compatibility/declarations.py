@@ -1,4 +1,4 @@
-"""Lists the public declarations of C++ headers, with libclang.
+"""Lists the public declarations of C++ headers and their default values, with libclang.
 
 A declaration becomes one or more facts that a program can rely on: a function has one for each number of arguments
 that it accepts, and a variant one for each alternative. So a compatible change only adds facts.
@@ -19,6 +19,8 @@ from typing import NamedTuple
 from clang import cindex
 from clang.cindex import AccessSpecifier, Cursor, CursorKind as Kind
 
+import values
+
 CLASSES = (Kind.CLASS_DECL, Kind.STRUCT_DECL, Kind.UNION_DECL, Kind.CLASS_TEMPLATE, Kind.CLASS_TEMPLATE_PARTIAL_SPECIALIZATION)
 FUNCTIONS = (Kind.FUNCTION_DECL, Kind.CXX_METHOD, Kind.CONSTRUCTOR, Kind.CONVERSION_FUNCTION, Kind.FUNCTION_TEMPLATE)
 ALIASES = (Kind.TYPE_ALIAS_DECL, Kind.TYPEDEF_DECL)
@@ -26,8 +28,14 @@ VARIANTS = ("std::variant<", "core::base::Variant<")
 # Templates whose list of arguments may grow.
 LISTS = (*VARIANTS, "core::base::Alternatives<", "core::parts::Hooks<", "core::server::DutyList<", "core::state::TableList<")
 PROTECTED = " (protected)"
-# The headers of releases before 0.4.0 get their version from a compiler option.
-FLAGS = ["-xc++", "-std=c++23", "-w", "-ferror-limit=10", '-DNOMAD_VERSION=""']
+RELEASED = pathlib.Path(__file__).resolve().with_name("declarations.txt.xz")
+FLAGS = ["-xc++", "-std=c++23", "-w", "-ferror-limit=10"]
+# The first words of the facts about values.
+VALUES = ("value ", "at least ", "initialized", "default ")
+# Constants that may grow: limits, the lengths of tables, and the versions of formats.
+GROWING = re.compile(r"::(max|most|longest)(_\w+)?$|_(count|version)$|::written_operator_capabilities$")
+# Constants that may change: the program's versions, the end of a growing enum, and the tolerances of the simulator's rules.
+CHANGING = re.compile(r"::(own_revision|api_version|last_entry_kind)$|^simulator::checkers::")
 
 
 class Fact(NamedTuple):
@@ -82,6 +90,10 @@ def function_facts(function: Cursor) -> Iterator[str]:
     yield from (f"{ability} {one}" for one in signatures(function) for ability, has in abilities.items() if has)
     if function.is_virtual_method():
         yield f"virtual {[*signatures(function)][-1]}"  # an override must have all parameters
+    types = [spelled(one) for one in function.type.get_canonical().argument_types()]
+    for count, parameter in enumerate((one for one in function.get_children() if one.kind == Kind.PARM_DECL), 1):
+        if values.initializer(parameter) is not None:
+            yield f"default ({', '.join(types[:count])}){' const' * function.is_const_method()} = {values.value_of(parameter)}"
 
 
 def type_facts(kind: str, type_: cindex.Type) -> Iterator[str]:
@@ -103,6 +115,30 @@ def data_facts(data: Cursor) -> Iterator[str]:
         yield what
     if data.kind == Kind.VAR_DECL and "constexpr" in words_before_name(data):
         yield "constexpr"
+    yield from default_facts(data) if data.kind == Kind.FIELD_DECL else constant_facts(data)
+
+
+def default_facts(field: Cursor) -> Iterator[str]:
+    yield f"value {values.value_of(field)}"
+    type_ = field.type.get_canonical()
+    is_scalar = values.is_number(type_) or values.tick_of(type_) or type_.kind == cindex.TypeKind.POINTER
+    if is_scalar and values.initializer(field) is not None:
+        yield "initialized"  # otherwise only `T{}` makes it zero
+
+
+def constant_facts(constant: Cursor) -> Iterator[str]:
+    """Yields the value of a number or a word. Tables, sentences and timers are no promise, unless they are a default."""
+    name, type_ = qualifier(constant.semantic_parent) + constant.spelling, constant.type.get_canonical()
+    is_text = type_.spelling.startswith(("const char", "const std::basic_string"))
+    is_default = constant.spelling.startswith("default_")
+    if not (values.is_number(type_) or is_text or is_default) or CHANGING.search(name):
+        return
+    if type_.is_const_qualified() and values.initializer(constant) is not None:
+        value = values.value_of(constant)
+        if isinstance(value, int) and GROWING.search(f"::{name}"):
+            yield f"at least {value}"
+        elif is_default or re.fullmatch(r'[\w.+-]+|"[^ ]*"', str(value)):
+            yield f"value {value}"
 
 
 class Reader:
@@ -192,6 +228,10 @@ class Reader:
             if all(one.access_specifier == AccessSpecifier.PUBLIC if one.kind == Kind.FIELD_DECL else not one.is_virtual_method()
                    for one in members):
                 self.add(name, " ".join(["aggregate", *(one.spelling for one in members if one.kind == Kind.FIELD_DECL)]), header)
+        if type_.kind == Kind.ENUM_DECL and any(values.operands(one) for one in members):  # positions are no promise
+            for one in members:
+                if one.kind == Kind.ENUM_CONSTANT_DECL:
+                    self.add(f"{name}::{one.spelling}", f"value {one.enum_value}", header)
         for member in members:
             if member.is_pure_virtual_method():
                 self.add(name, f"requires {member.spelling}{[*signatures(member)][-1]}", header)
@@ -222,7 +262,7 @@ def read(headers: list[str], folders: list[str]) -> Declarations:
         raise SystemExit("\n".join(["The headers do not compile together:", *errors]))
     reader = Reader(folders)
     reader.read_namespace(unit.cursor, "")
-    for header in headers:
+    for header in sorted({reader.header_at(one.include.name) for one in unit.get_includes()} - {""}):
         text = re.sub(r"(?s)#ifdef NOMAD_OWN_BUILD.*?#e", "", text_of(header, folders))
         for macro in re.findall(r"^#define (\w+)", text, re.MULTILINE):
             reader.add(macro, "macro", header)

@@ -2,7 +2,7 @@
 
     /usr/bin/python3 tests/compatibility/keep_library.py RELEASE BUILD
 
-Writes RELEASE-library.txt, RELEASE-declarations.txt.xz and RELEASE-examples.tar.xz next to this file (README.md).
+Writes RELEASE-library.txt and RELEASE-examples.tar.xz next to this file, and adds to declarations.txt.xz (README.md).
 BUILD is a build folder of that release. It must be configured, but nothing needs to be compiled. Internal headers are
 not exported, so they are not recorded.
 """
@@ -15,8 +15,21 @@ import subprocess
 import sys
 
 import declarations
+from library import Library
 
 HERE = pathlib.Path(__file__).resolve().parent
+
+
+def add_declarations(headers: set[str], folders: list[str]) -> None:
+    declared = declarations.read(sorted(headers), folders)
+    library = Library(declared, folders, set(declared.symbols.values()))
+    released = declarations.load(declarations.RELEASED)
+    if breaks := library.breaks(released):
+        sys.exit("\n".join(["The release lacks declarations of earlier ones:", *map(str, breaks)]))
+    facts = {fact: places & headers for fact, places in declared.headers.items()}
+    for fact, header in library.carried_over(released):
+        facts.setdefault(fact, set()).add(header)
+    declarations.save(declarations.RELEASED, facts)
 
 
 def main(release: str, build: pathlib.Path) -> None:
@@ -27,8 +40,9 @@ def main(release: str, build: pathlib.Path) -> None:
                for line in re.findall(r"^ +FILES (.*)", exported, re.M) for path in re.findall(r'"([^"]+)"', line)}
     if not targets or not headers:
         sys.exit(f"{build} exports no targets or no headers")
-    declared = declarations.read(sorted(headers), [source]).headers
-    declarations.save(HERE / f"{release}-declarations.txt.xz", {fact: places & headers for fact, places in declared.items()})
+    moved = build.resolve() / "package/moved"
+    headers |= {str(path.relative_to(moved)) for path in moved.rglob("*.hpp")}
+    add_declarations(headers, [str(moved), source])
     (HERE / f"{release}-library.txt").write_text("\n".join([*sorted(targets), *sorted(headers), ""]), encoding="utf-8")
     subprocess.run(["tar", "-cJf", HERE / f"{release}-examples.tar.xz", "-C", f"{source}/simulator/property/examples", "."],
                    check=True)

@@ -1,4 +1,4 @@
-"""Compares the declarations of a release with those of a later library (declarations.py).
+"""Compares released declarations with those of a later library (declarations.py).
 
 A declaration may move to a base class, to a class behind an alias, or to a header that its old header includes.
 """
@@ -12,13 +12,28 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 import declarations
-from declarations import PROTECTED, Declarations, Fact
+from declarations import PROTECTED, VALUES, Declarations, Fact
 
 
 class Break(NamedTuple):
     name: str
     header: str
     problem: str
+
+    def __str__(self) -> str:
+        return f"{self.header}: {self.name} {self.problem}"
+
+
+def classes_of(facts: dict[Fact, set[str]]) -> set[str]:
+    return {name for name, what in facts if what == "type"} - {name for name, what in facts if what.startswith("alias ")}
+
+
+def satisfies(new: str, old: str) -> bool:
+    """An aggregate may gain fields at its end, an abstract class may gain a default, and a limit may grow."""
+    if old.startswith("at least ") and new.startswith("at least ") and (old.endswith(PROTECTED) or not new.endswith(PROTECTED)):
+        return int(new.split()[2]) >= int(old.split()[2])
+    return (old in (new, new + PROTECTED) or old.startswith("requires ")
+            or old.startswith("aggregate") and new.startswith(old + " "))
 
 
 class Library:
@@ -53,11 +68,13 @@ class Library:
             if (template := target.partition("<")[0]) != found.partition("<")[0]:
                 yield from self.meanings(template, inherits)
 
+    def facts_like(self, old: Fact) -> list[Fact]:
+        """Returns the facts about everything that the name of `old` now means."""
+        return [Fact(name, what) for name in self.meanings(old.name, old.what.startswith("base ")) for what in self.by_name[name]]
+
     def problem_with(self, old: Fact, header: str) -> str:
-        now = [Fact(name, what) for name in self.meanings(old.name, old.what.startswith("base ")) for what in self.by_name[name]]
-        # An aggregate may gain fields at its end, and an abstract class may gain a default.
-        same = [new for new in now if old.what in (new.what, new.what + PROTECTED) or old.what.startswith("requires ")
-                or old.what.startswith("aggregate") and new.what.startswith(old.what + " ")]
+        now = self.facts_like(old)
+        same = [new for new in now if satisfies(new.what, old.what)]
         if not now:
             return "is gone"
         if not same:
@@ -69,19 +86,38 @@ class Library:
             return "is declared, but no library defines it"
         return ""
 
-    def breaks(self, released: dict[Fact, set[str]]) -> list[Break]:
-        types = {name for name, what in released if what == "type"}
-        classes = types - {name for name, what in released if what.startswith("alias ")}
+    def translated(self, released: dict[Fact, set[str]]) -> dict[Fact, set[str]]:
+        """Returns `released` with the names that its types have in this library."""
+        classes = classes_of(released)
         renamed = {name: target for name in classes for target in self.targets(name, "alias")}
         renamed |= {name: target + name.removeprefix(outer) for outer, target in renamed.items()
                     for name in classes if name.startswith(f"{outer}::")}  # nested types move with their class
         renamed |= {name: names[0] for names in self.declared.variants.values() for name in names}
-        expected = {self.declared.shortened(Fact(name, re.sub(r"[\w:]+", lambda word: renamed.get(word[0], word[0]), what))):
-                    headers for (name, what), headers in released.items()}
+        out: dict[Fact, set[str]] = {}
+        for (name, what), headers in released.items():
+            fact = Fact(name, re.sub(r"[\w:]+", lambda word: renamed.get(word[0], word[0]), what))
+            out.setdefault(self.declared.shortened(fact), set()).update(headers)
+        return out
+
+    def carried_over(self, released: dict[Fact, set[str]]) -> Iterator[tuple[Fact, str]]:
+        """Yields the facts of `released` that hold, under their released names and headers.
+
+        This library's own list lacks those that have moved to another header or class. Their values and pure virtual
+        functions are taken from this library."""
+        renewed = (*VALUES, "requires ")
+        for fact, headers in self.translated(released).items():
+            if not fact.what.startswith(renewed):
+                added = [Fact(fact.name, new.what) for new in self.facts_like(fact)
+                         if new.what.startswith(renewed) and not fact.what.startswith("base ")]
+                yield from ((one, header) for header in headers if not self.problem_with(fact, header)
+                            for one in (fact, *added) if not self.problem_with(one, header))
+
+    def breaks(self, released: dict[Fact, set[str]]) -> list[Break]:
+        expected = self.translated(released)
         out = {Break(fact.name, header, problem) for fact, headers in expected.items() for header in headers
                if (problem := self.problem_with(fact, header))}
         out |= {Break(name, min(released[Fact(name, "type")]), f"has a new pure virtual function: {function}")
-                for name in classes for function in self.targets(name, "requires")
+                for name in classes_of(released) for function in self.targets(name, "requires")
                 if Fact(name, f"requires {function}") not in expected}
         gone = {one.name for one in out if one.problem == "is gone"}
         return sorted(one for one in out if one.name.rpartition("::")[0] not in gone)
