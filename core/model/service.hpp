@@ -115,9 +115,10 @@ struct ServiceInstance {
   std::int32_t port = 0;
   bool while_pending = false;  // it is listed although no task of its allocation runs; level 3
   bool last_resort = false;    // it has `only_serving` and a flapping check; level 5
+  bool deleted = false;        // an operator has deleted the registration, so it is not listed; level 6
   friend bool operator==(const ServiceInstance&, const ServiceInstance&) = default;
 };
-BOOST_DESCRIBE_STRUCT(ServiceInstance, (), (id, name, tags, address, port, while_pending, last_resort))
+BOOST_DESCRIBE_STRUCT(ServiceInstance, (), (id, name, tags, address, port, while_pending, last_resort, deleted))
 
 }  // namespace core::model
 
@@ -128,7 +129,8 @@ struct JsonRules<model::Service> {
 };
 template <>
 struct JsonRules<model::ServiceInstance> {
-  static constexpr std::array rules{JsonRule{.field = "last_resort", .omit_empty = true}};
+  static constexpr std::array rules{JsonRule{.field = "last_resort", .omit_empty = true},
+                                    JsonRule{.field = "deleted", .omit_empty = true}};
 };
 template <>
 struct JsonRules<model::ServiceCheck> {

@@ -66,10 +66,12 @@ struct HostVolumeClaim {
   std::string alloc_name{};
   /// The claim or its volume was deleted. The row only records that the instance had data, and the API omits it.
   bool released = false;
+  /// The claim was kept when its job was garbage collected, and no allocation has renewed it since; level 6.
+  bool outlived_job = false;
 };
 BOOST_DESCRIBE_STRUCT(HostVolumeClaim, (),
                       (id, namespace_, job_id, task_group_name, alloc_id, volume_id, volume_name, create_index,
-                       modify_index, alloc_name, released))
+                       modify_index, alloc_name, released, outlived_job))
 
 /// The states of a CSI claim, in order. A claim never returns to an earlier state.
 enum class CsiClaimState {
@@ -145,7 +147,8 @@ struct JsonRules<model::DynamicHostVolume> {
 template <>
 struct JsonRules<model::HostVolumeClaim> {
   static constexpr std::array rules{JsonRule{.field = "alloc_name", .omit_empty = true},
-                                    JsonRule{.field = "released", .omit_empty = true}};
+                                    JsonRule{.field = "released", .omit_empty = true},
+                                    JsonRule{.field = "outlived_job", .omit_empty = true}};
 };
 template <>
 struct JsonRules<model::CsiVolume> {

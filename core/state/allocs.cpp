@@ -27,6 +27,20 @@ void merge_health(model::Allocation& alloc, const model::Allocation& reported, s
   alloc.deployment_status->modify_index = index;
 }
 
+// Every report repeats the allocation's services, which must not undo a deletion. A restart registers them anew.
+void keep_deleted_services(model::Allocation& alloc, const model::Allocation& before) {
+  const auto restarts_of = [](const model::Allocation& one) {
+    std::uint64_t sum = 0;
+    for (const auto& [name, task] : one.task_states) sum += task.restarts;
+    return sum;
+  };
+  for (const model::ServiceInstance& old : before.services) {
+    if (!old.deleted || restarts_of(alloc) > restarts_of(before)) continue;
+    const auto same = std::ranges::find(alloc.services, old.id, &model::ServiceInstance::id);
+    if (same != alloc.services.end()) same->deleted = true;
+  }
+}
+
 void merge(model::DesiredTransition& into, const model::DesiredTransition& wish) {
   if (wish.migrate) {
     into.migrate = wish.migrate;
@@ -78,6 +92,7 @@ void Apply::update_alloc_from_client(const model::Allocation& reported, const Re
   alloc.client_description = reported.client_description;
   alloc.task_states = reported.task_states;
   alloc.services = reported.services;
+  keep_deleted_services(alloc, *before);
   alloc.network_status = reported.network_status;
   alloc.unhealthy_checks = reported.unhealthy_checks;
   alloc.tasks_stopping = reported.tasks_stopping;
@@ -98,6 +113,20 @@ Apply::Error Apply::on(const UpdateDesiredTransition& command) {
     if (!job->second) wish(id, what);
   }
   put_evals(command.evals);
+  return {};
+}
+
+Apply::Error Apply::on(const DeleteServiceRegistration& command) {
+  constexpr const char* missing = "service registration not found";
+  const auto* const row = tables_.allocs().find(command.alloc_id);
+  if (row == nullptr || !row->value->lists_services()) return missing;
+  model::Allocation alloc = *row->value;
+  const auto instance = std::ranges::find(alloc.services, command.id, &model::ServiceInstance::id);
+  if (instance == alloc.services.end() || instance->deleted) return missing;
+  instance->deleted = true;
+  alloc.modify_index = index_;
+  alloc.modify_time = unix_ns();
+  put_alloc(std::move(alloc));
   return {};
 }
 

@@ -80,7 +80,7 @@ class Apply {
   /// Ends the namespace's claims for which `is_meant` holds, and returns their number.
   std::size_t release_claims(std::string_view namespace_,
                              const std::function<bool(const model::HostVolumeClaim&)>& is_meant);
-  void erase_claims(const model::Job& job);
+  void erase_claims(const model::Job& job, bool keeps_claims = false);
 
   // trust.cpp
   Error on(const SetClusterTrust& command);
@@ -116,7 +116,7 @@ class Apply {
   void note_scaling(const model::Job& job, model::ScalingEvent event, std::uint64_t drop_oldest);
   void put_job_version(model::Job job, const Ref<model::Job>& before);
   void skip_shutdown_delays(const std::string& key);
-  void purge_job(const model::Job& job);
+  void purge_job(const model::Job& job, bool keeps_claims = false);
   void put_job(Ref<model::Job> job);
   void settle_job_status(const std::string& key, bool eval_deleted);
 
@@ -140,6 +140,7 @@ class Apply {
   // allocs.cpp
   Error on(const UpdateAllocsFromClient& command);
   Error on(const UpdateDesiredTransition& command);
+  Error on(const DeleteServiceRegistration& command);
   /// Whether the servers have changed the job or one of its allocations after `index`. Index 0 gives false.
   bool has_job_changed(const std::string& key, std::uint64_t index) const;
   bool is_late(const ClientReport& report) const;

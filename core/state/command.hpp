@@ -105,6 +105,7 @@ struct DeleteEvals {
   /// The index of the state that the lists were made from. Allocations and jobs that changed since then stay, the jobs
   /// with their allocations and evaluations. 0: no such check.
   std::uint64_t chosen_at_index = 0;
+  bool keeps_claims = false;  // the jobs' claims stay if `outlives_collection` holds for them; level 6
 };
 /// What the plan applier let through. `eval_id` is marked with the index; `job` goes into each placement.
 struct ApplyPlanResult {
@@ -322,7 +323,8 @@ BOOST_DESCRIBE_STRUCT(RegisterJob, (),
 BOOST_DESCRIBE_STRUCT(DeregisterJob, (), (namespace_, job_id, purge, eval, time, no_shutdown_delay, author))
 BOOST_DESCRIBE_STRUCT(UpdateEvals, (), (evals, time))
 BOOST_DESCRIBE_STRUCT(JobName, (), (namespace_, job_id))
-BOOST_DESCRIBE_STRUCT(DeleteEvals, (), (eval_ids, alloc_ids, deployment_ids, jobs, node_ids, time, chosen_at_index))
+BOOST_DESCRIBE_STRUCT(DeleteEvals, (),
+                      (eval_ids, alloc_ids, deployment_ids, jobs, node_ids, time, chosen_at_index, keeps_claims))
 BOOST_DESCRIBE_STRUCT(ApplyPlanResult, (),
                       (eval_id, job, stops, placements, preemption_evals, time, deployment, deployment_changes,
                        deployment_sizes, claims_by_instance))
@@ -353,6 +355,15 @@ BOOST_DESCRIBE_STRUCT(UpdateRebalance, (), (rebalance_id, moves, status, descrip
 BOOST_DESCRIBE_STRUCT(GateChange, (), (namespace_, job_id, gate_index, stage, description, eval))
 BOOST_DESCRIBE_STRUCT(ChangeGates, (), (changes, time))
 
+/// Takes a service instance out of the catalog until its client registers it anew, a task of its allocation restarts,
+/// or the allocation gets another job version. Level 6.
+struct DeleteServiceRegistration {
+  std::string alloc_id;
+  std::string id;
+  WallTime time;
+};
+BOOST_DESCRIBE_STRUCT(DeleteServiceRegistration, (), (alloc_id, id, time))
+
 struct CommandKinds
     : base::Alternatives<RegisterNode, DeregisterNodes, UpdateNodeStatus, UpdateNodeEligibility, RegisterJob,
                          DeregisterJob, UpdateEvals, DeleteEvals, ApplyPlanResult, UpdateAllocsFromClient,
@@ -361,7 +372,7 @@ struct CommandKinds
                          TagJobVersion, PutNodePool, DeleteNodePool, PutRows, DeleteRows, BootstrapAcl, ChangeVariable,
                          PutHostVolume, DeleteHostVolume, DeleteHostVolumeClaim, PutCsiVolume, DeleteCsiVolume,
                          ChangeCsiClaim, HoldJob, StartRebalance, UpdateRebalance, SetClusterTrust, AddMember,
-                         RenewCertificates, RemoveMember, ChangeGates> {};
+                         RenewCertificates, RemoveMember, ChangeGates, DeleteServiceRegistration> {};
 using Command = base::Variant<CommandKinds, base::Copies::yes>;
 
 /// One entry of the log, as it is encoded.

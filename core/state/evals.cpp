@@ -52,7 +52,7 @@ Apply::Error Apply::on(const DeleteEvals& command) {
     const JobUse use = tables_.job_use(key);
     if (row != nullptr && row->value->status == model::JobStatus::dead && use.allocs == 0 && use.evals == 0 &&
         !revived.contains(key))
-      purge_job(model::Job(*row->value));
+      purge_job(model::Job(*row->value), command.keeps_claims);
   }
   for (const auto& id : command.node_ids) {
     const auto* row = tables_.rows<Nodes>().find(id);

@@ -204,7 +204,7 @@ void Apply::put_job_version(model::Job job, const Ref<model::Job>& before) {
 }
 
 // Its allocations and evaluations stay: an evaluation stops the ones, garbage collection takes both.
-void Apply::purge_job(const model::Job& job) {
+void Apply::purge_job(const model::Job& job, bool keeps_claims) {
   record_purge(job);
   const std::string key = job_key(job.namespace_, job.id);
   std::vector<std::string> versions;
@@ -219,7 +219,7 @@ void Apply::purge_job(const model::Job& job) {
   // To its parent a child that is gone has died.
   if (job.status != model::JobStatus::dead) count_child(job, job.status, model::JobStatus::dead);
   tables_.erase<Jobs>(key);
-  erase_claims(job);
+  erase_claims(job, keeps_claims);
   drop_gate(key);
   if (tables_.rows<PeriodicLaunches>().contains(key)) {
     tables_.erase<PeriodicLaunches>(key);

@@ -131,6 +131,8 @@ void Apply::update_alloc_in_place(model::Allocation alloc, const model::Allocati
   alloc.client_description = before.client_description;
   alloc.task_states = before.task_states;
   alloc.services = before.services;
+  if (alloc.job != nullptr && before.job != nullptr && alloc.job->version != before.job->version)
+    for (model::ServiceInstance& instance : alloc.services) instance.deleted = false;
   alloc.unhealthy_checks = before.unhealthy_checks;
   alloc.tasks_stopping = before.tasks_stopping;
   // Only who notes something down has more than there is.

@@ -29,6 +29,10 @@ struct DeleteHostVolumeClaim {
 };
 BOOST_DESCRIBE_STRUCT(DeleteHostVolumeClaim, (), (namespace_, id, time))
 
+/// Whether the claim stays when `job` is garbage collected, so that its instance waits for its data if the job is run
+/// again. A launched or dispatched job never is, and a system job does not follow its claims.
+bool outlives_collection(const model::HostVolumeClaim& claim, const model::Job& job);
+
 /// Creates or updates a CSI volume, keeping its stored claims.
 struct PutCsiVolume {
   model::CsiVolume volume;

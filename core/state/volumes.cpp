@@ -148,7 +148,9 @@ std::size_t Apply::release_claims(std::string_view namespace_,
     ++count;
     model::HostVolumeClaim claim = *before;
     claim.released = true;
-    if (claim.alloc_name.empty())
+    // A released row is erased with its job, so it must not stay if that is gone already.
+    const bool is_orphan = claim.outlived_job && !tables_.rows<Jobs>().contains(job_key(namespace_, claim.job_id));
+    if (claim.alloc_name.empty() || is_orphan)
       erase_row<HostVolumeClaims>(HostVolumeClaims::key(claim));
     else
       put_row<HostVolumeClaims>(std::move(claim));
@@ -156,9 +158,19 @@ std::size_t Apply::release_claims(std::string_view namespace_,
   return count;
 }
 
-void Apply::erase_claims(const model::Job& job) {
-  for (const auto& claim : host_claims_under(tables_, job_key(job.namespace_, job.id)))
-    erase_row<HostVolumeClaims>(HostVolumeClaims::key(*claim));
+bool outlives_collection(const model::HostVolumeClaim& claim, const model::Job& job) {
+  return !claim.released && job.parent_id.empty() && !job.is_per_node();
+}
+
+void Apply::erase_claims(const model::Job& job, bool keeps_claims) {
+  for (const auto& before : host_claims_under(tables_, job_key(job.namespace_, job.id))) {
+    model::HostVolumeClaim claim = *before;
+    claim.outlived_job = keeps_claims && outlives_collection(claim, job);
+    if (claim.outlived_job)
+      put_row<HostVolumeClaims>(std::move(claim));
+    else
+      erase_row<HostVolumeClaims>(HostVolumeClaims::key(claim));
+  }
 }
 
 Apply::Error Apply::on(const DeleteHostVolumeClaim& command) {

@@ -119,7 +119,7 @@ void add_state_command(std::vector<ValueType>& out) {
       SetClusterMetadata, SetAutopilotConfig, RestoreSnapshot, UpdateDeployment, PromoteDeployment, SetJobStability,
       DrainNode, LaunchJob, SetSchedulerConfig, TagJobVersion, PutNodePool, DeleteNodePool, PutRows, DeleteRows,
       SetClusterTrust, AddMember, RenewCertificates, RemoveMember, BootstrapAcl, ChangeVariable, HoldJob, GateChange,
-      ChangeGates, StartRebalance, MoveChange, UpdateRebalance, LogEntry, NewerEntry>(out);
+      ChangeGates, DeleteServiceRegistration, StartRebalance, MoveChange, UpdateRebalance, LogEntry, NewerEntry>(out);
 }
 void add_state_snapshot(std::vector<ValueType>& out) {
   using namespace core::state;

@@ -13,8 +13,10 @@ constexpr Command service_commands[] = {
     family("service", "Manage service registrations"),
     {.name = "service delete",
      .arguments = "[options] <service> <id>",
-     .synopsis = "Always fails; kept for compatibility",
-     .help = "Always fails. To remove a service registration, stop its allocation.",
+     .synopsis = "Delete a service registration",
+     .help = "Takes one instance of a service out of the catalog, and so out of templates and DNS. Its tasks keep "
+             "running. It is listed again when a task of its allocation restarts or the allocation is updated. "
+             "\"nomad service info -verbose\" shows the ID.",
      .run = service_delete},
     {.name = "service info",
      .arguments = "[options] <service>",

@@ -12,6 +12,7 @@
 #include "core/api/jobs/spec.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/volumes/routes.hpp"
+#include "core/api/volumes/steps.hpp"
 #include "core/scheduler/reschedule.hpp"
 #include "core/state/gates.hpp"
 
@@ -57,6 +58,17 @@ Outcome register_again(Call& call, const model::Job& current, const model::Job& 
   return Write{std::move(command), std::move(answer), /*again_when_refused=*/true};
 }
 
+// Returns a claim that was kept when the requested job was garbage collected, or "".
+std::string kept_claim_id(const Call& call) {
+  std::string id;
+  const std::string prefix = state::pair_key(state::job_key(call.namespace_(), call.id), "");
+  call.state().rows<state::HostVolumeClaims>(prefix, [&](const auto& claim) {
+    if (claim->outlived_job && !claim->released) id = claim->id;
+    return id.empty();
+  });
+  return id;
+}
+
 }  // namespace
 
 Outcome job_deregister(Call& call) {
@@ -70,6 +82,12 @@ Outcome job_deregister(Call& call) {
   const auto no_shutdown_delay = switch_of(call, "no_shutdown_delay");
   if (!no_shutdown_delay) return no_shutdown_delay.error();
   const auto job = call.state().job(call.namespace_(), call.id);
+  if (const std::string claim = job == nullptr && *purge ? kept_claim_id(call) : ""; !claim.empty())
+    return volumes::commit_then(state::DeleteHostVolumeClaim{call.namespace_(), claim, call.now.wall},
+                                [](Call& later, const volumes::Result& result) -> Outcome {
+                                  if (!result) return failure(500, result.error());
+                                  return job_deregister(later);
+                                });
   // Stopping a job that does not exist succeeds, because cleanup tools do not check first whether the job exists.
   if (job == nullptr)
     return written(

@@ -78,7 +78,7 @@ Outcome read_services(const Call& call, state::Touched listed, state::Touched se
     if (!alloc->lists_services() || alloc->services.empty()) return true;
     const auto node = *only_serving ? state.node(alloc->node_id) : nullptr;
     for (const model::ServiceInstance& instance : alloc->services) {
-      if (!name.empty() && instance.name != name) continue;
+      if (instance.deleted || (!name.empty() && instance.name != name)) continue;
       if (!*only_serving)
         found.push_back({alloc, &instance, instance.last_resort});
       else if (const auto listing = model::listing_of(*alloc, instance);
@@ -185,16 +185,17 @@ Outcome service_read(Call& call) {
 Outcome service_delete(Call& call) {
   const auto slash = call.id.find('/');
   if (slash == std::string::npos) return failure(405, "Invalid method");
-  const std::string name = call.id.substr(0, slash);
-  const std::string id = call.id.substr(slash + 1);
-  bool there = false;
-  call.state().allocs_of_service(call.namespace_(), name, [&](const auto& alloc) {
-    there = there || std::ranges::find(alloc->services, id, &model::ServiceInstance::id) != alloc->services.end();
-    return !there;
+  // As in Nomad, the ID alone decides.
+  state::DeleteServiceRegistration command{.alloc_id = "", .id = call.id.substr(slash + 1), .time = call.now.wall};
+  const auto is_meant = [&](const model::ServiceInstance& one) { return one.id == command.id && !one.deleted; };
+  call.state().allocs_with_services(call.namespace_(), [&](const auto& alloc) {
+    if (alloc->namespace_ == call.namespace_() && alloc->lists_services() &&
+        std::ranges::any_of(alloc->services, is_meant))
+      command.alloc_id = alloc->id;
+    return command.alloc_id.empty();
   });
-  if (!there) return failure(404, "service registration not found");
-  return failure(400,
-                 "cannot delete the registration of a running service: stop its allocation with `nomad alloc stop`");
+  if (command.alloc_id.empty()) return failure(404, "service registration not found");
+  return Write{.command = std::move(command), .answer = done(), .again_when_refused = true};
 }
 
 Outcome job_services(Call& call) {

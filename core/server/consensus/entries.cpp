@@ -36,6 +36,7 @@ bool is_user_data(const Newer& newer, Wish wish) {
   if (newer.path == "register_job.once_per_token" || newer.path == "delete_evals.chosen_at_index" ||
       newer.path == "update_deployment.only_if_current")
     return false;
+  if (newer.path == "delete_evals.keeps_claims") return false;  // `system gc` must work during an upgrade
   for (auto message = newer.within.rbegin(); message != newer.within.rend(); ++message) {
     if (*message == "nomad.model.Job") return true;
     if (*message == "nomad.model.Evaluation" || *message == "nomad.model.Allocation" || *message == "nomad.model.Node")

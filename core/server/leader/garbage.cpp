@@ -132,6 +132,11 @@ class Collector {
     });
     if (!all) return;
     out_.jobs.push_back({job.namespace_, job.id});
+    // The field is set only where it has an effect, because it prevents a downgrade.
+    state_.rows<state::HostVolumeClaims>(state::pair_key(state::Jobs::key(job), ""), [&](const auto& claim) {
+      out_.keeps_claims = out_.keeps_claims || state::outlives_collection(*claim, job);
+      return !out_.keeps_claims;
+    });
     taken_.insert(evals.begin(), evals.end());
     taken_.insert(allocs.begin(), allocs.end());
     out_.eval_ids.insert(out_.eval_ids.end(), evals.begin(), evals.end());

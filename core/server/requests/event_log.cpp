@@ -28,6 +28,7 @@ struct TypeOf {
   std::string_view operator()(const state::ChangeGates&) const { return "EvaluationUpdated"; }
   std::string_view operator()(const state::ApplyPlanResult&) const { return "PlanResult"; }
   std::string_view operator()(const state::UpdateAllocsFromClient&) const { return "AllocationUpdated"; }
+  std::string_view operator()(const state::DeleteServiceRegistration&) const { return "AllocationUpdated"; }
   std::string_view operator()(const state::UpdateDesiredTransition&) const { return "AllocationUpdateDesiredStatus"; }
   std::string_view operator()(const state::UpdateRebalance&) const { return "AllocationUpdateDesiredStatus"; }
   std::string_view operator()(const state::UpdateDeployment& update) const {
@@ -138,6 +139,7 @@ void EventLog::before(const state::Command& command, const state::State& state) 
   };
   if (const auto* reported = base::get_if<state::UpdateAllocsFromClient>(&command); reported && has_any_service(state))
     for (const model::Allocation& alloc : reported->allocs) remember(alloc.id);
+  if (const auto* deletion = base::get_if<state::DeleteServiceRegistration>(&command)) remember(deletion->alloc_id);
   if (const auto* plan = base::get_if<state::ApplyPlanResult>(&command); plan && has_any_service(state)) {
     for (const model::AllocStop& stop : plan->stops) remember(stop.alloc_id);
     for (const model::Allocation& alloc : plan->placements) remember(alloc.id);
@@ -201,12 +203,14 @@ void EventLog::add_services(Changes& changes, const std::string& alloc_id, const
                             false, type});
   };
   if (before != offering_.end())
-    for (const model::ServiceInstance& instance : before->second->services)
-      if (!serves ||
-          std::ranges::find(after->services, instance.id, &model::ServiceInstance::id) == after->services.end())
+    for (const model::ServiceInstance& instance : before->second->services) {
+      const auto stays = [&](const model::ServiceInstance& one) { return one.id == instance.id && !one.deleted; };
+      if (!instance.deleted && (!serves || std::ranges::none_of(after->services, stays)))
         add(before->second, instance, "ServiceDeregistration");
+    }
   if (!serves) return;
   for (const model::ServiceInstance& instance : after->services) {
+    if (instance.deleted) continue;
     const auto is_same = [&](model::ServiceInstance old) {
       old.while_pending = instance.while_pending;
       return old == instance;

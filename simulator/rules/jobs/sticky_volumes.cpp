@@ -1,8 +1,9 @@
 // STICKY: an instance returns to the sticky host volume that it was placed on, and no other instance of its group gets
-// that volume. This ends only with the job or the volume, or when an operator deletes the claim. An instance that then
-// leaves its data, or gets another's, has a warning. One instance that waits does not hold back the others.
+// that volume. This ends only with the volume, or when an operator purges the job or deletes the claim. Garbage
+// collection ends it only for a launched or dispatched job. An instance that then leaves its data, or gets another's,
+// has a warning. One instance that waits does not hold back the others.
 //
-// The rule learns who owns what from the placements. It reads claims only to see which one an operator deleted.
+// The rule learns who owns what from the placements. It reads claims only to see which ones have ended.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -28,12 +29,11 @@ class StickyVolumes final : public Promise {
           if (const Wrong wrong = take_placement(change.after, *after, request))
             return fmt::format("{} is placed on {}, {}", title_of(*after), after->node_name, *wrong);
     }
-    for (const Edit<model::Job>& edit : change.jobs)
-      if (edit.after == nullptr)
-        std::erase_if(homes_, [&](const auto& entry) {
-          return entry.first.namespace_ == edit.before->namespace_ && entry.first.job_id == edit.before->id;
-        });
-    return take_ended_claims(change);
+    constexpr auto table = core::state::Table::host_volume_claims;
+    const bool removes_job = std::ranges::any_of(change.jobs, [](const auto& edit) { return edit.after == nullptr; });
+    if (!removes_job && change.before.table_index(table) == change.after.table_index(table)) return std::nullopt;
+    if (Wrong wrong = take_ended_claims(change)) return wrong;
+    return take_claims_without_job(change);
   }
 
   // The placements before a restore are unknown, so the allocations stand for them.
@@ -106,10 +106,40 @@ class StickyVolumes final : public Promise {
     return std::nullopt;
   }
 
-  Wrong take_ended_claims(const Change& change) {
-    constexpr auto table = core::state::Table::host_volume_claims;
+  bool may_end_with_job(const Change& change, const model::HostVolumeClaim& claim) const {
+    if (change.after.job(claim.namespace_, claim.job_id) != nullptr) return false;
+    const auto job = change.before.job(claim.namespace_, claim.job_id);
+    return (job != nullptr && (!job->parent_id.empty() || is_per_node(*job))) ||
+           past_.is_requested("/v1/job/" + claim.job_id + "?purge=true") ||
+           excused("older servers", terms_.has_older_servers);
+  }
+
+  // Of a job that is gone, only the claims that a collection has kept may remain, and they alone still bind.
+  Wrong take_claims_without_job(const Change& change) {
     Wrong wrong;
-    if (change.before.table_index(table) == change.after.table_index(table)) return wrong;
+    std::set<std::pair<Source, std::string>> kept;  // with allocation names
+    change.after.rows<Claims>("", [&](const Ref<model::HostVolumeClaim>& claim) {
+      if (change.after.job(claim->namespace_, claim->job_id) != nullptr) return true;
+      const auto job = change.before.job(claim->namespace_, claim->job_id);
+      const bool was_collectable = job == nullptr || (job->status == model::JobStatus::dead && job->parent_id.empty());
+      const bool is_spent = claim->released || !exists(change.after, claim->namespace_, claim->volume_id);
+      if (!was_collectable || (claim->outlived_job && is_spent))
+        wrong =
+            fmt::format("job {} is gone, but leaves a claim on volume {} behind", claim->job_id, claim->volume_name);
+      if (!is_spent)
+        kept.insert(
+            {{claim->namespace_, claim->job_id, claim->task_group_name, claim->volume_name}, claim->alloc_name});
+      return !wrong;
+    });
+    for (auto& entry : homes_)
+      if (change.after.job(entry.first.namespace_, entry.first.job_id) == nullptr)
+        std::erase_if(entry.second, [&](const auto& home) { return !kept.contains({entry.first, home.first}); });
+    std::erase_if(homes_, [](const auto& entry) { return entry.second.empty(); });
+    return wrong;
+  }
+
+  Wrong take_ended_claims(const Change& change) {
+    Wrong wrong;
     std::set<std::string> remaining;
     change.after.rows<Claims>("", [&](const Ref<model::HostVolumeClaim>& claim) {
       if (!claim->released) remaining.insert(claim->id);
@@ -117,8 +147,7 @@ class StickyVolumes final : public Promise {
     });
     change.before.rows<Claims>("", [&](const Ref<model::HostVolumeClaim>& claim) {
       if (claim->released || remaining.contains(claim->id) ||
-          change.after.job(claim->namespace_, claim->job_id) == nullptr ||
-          !exists(change.after, claim->namespace_, claim->volume_id))
+          !exists(change.after, claim->namespace_, claim->volume_id) || may_end_with_job(change, *claim))
         return true;
       if (!past_.is_requested("/v1/volumes/claim/" + claim->id))
         wrong = fmt::format("job {} loses its claim on volume {}", claim->job_id, claim->volume_name);

@@ -65,10 +65,31 @@ TEST_F(Services, ChooseTheSameForOneKeyWhateverElseComes) {
     EXPECT_EQ(get(std::string("/v1/service/api?choose=") + bad).status, 400);
 }
 
-TEST_F(Services, AreNotRemovedWhileTheyRun) {
-  offer(live[0], {{"1", "api", {}, "10.0.0.1", 80}});
-  EXPECT_EQ(answer_of(ask("DELETE", "/v1/service/api/1"), "delete").status, 400);
-  EXPECT_EQ(answer_of(ask("DELETE", "/v1/service/api/2"), "delete").status, 404);
+TEST_F(Services, StayDeletedUntilTheyAreRegisteredAnew) {
+  const std::vector<model::ServiceInstance> both{{"1", "api", {}, "10.0.0.1", 80}, {"2", "api", {}, "10.0.0.1", 81}};
+  const auto listed = [&] { return json::parse(get("/v1/service/api").body).as_array().size(); };
+  const auto remove = [&] { return apply(std::get<Write>(ask("DELETE", "/v1/service/api/1")).command).error; };
+  offer(live[0], both);
+  EXPECT_EQ(answer_of(ask("DELETE", "/v1/service/api/3"), "delete").status, 404);
+  EXPECT_EQ(answer_of(ask("DELETE", "/v1/service/api/1?namespace=*"), "delete").status, 404);
+  ASSERT_EQ(remove(), "");
+  EXPECT_EQ(listed(), 1U);
+  EXPECT_EQ(answer_of(ask("DELETE", "/v1/service/api/1"), "delete").status, 404);
+  offer(live[0], both);
+  EXPECT_EQ(listed(), 1U) << "a report repeats the services";
+
+  offer(live[0], {both[1]});
+  offer(live[0], both);
+  EXPECT_EQ(listed(), 2U);
+
+  ASSERT_EQ(remove(), "");
+  model::Allocation report;
+  report.id = live[0];
+  report.client_status = model::ClientStatus::running;
+  report.services = both;
+  report.task_states["main"].restarts = 1;
+  ASSERT_EQ(apply(state::UpdateAllocsFromClient{{report}, {}, now.wall}).error, "");
+  EXPECT_EQ(listed(), 2U) << "a restart registers them, even if no report has shown them gone";
 }
 
 }  // namespace

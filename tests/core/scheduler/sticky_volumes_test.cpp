@@ -57,6 +57,16 @@ struct StickyJob : testing::Test, WebJob {
     world.apply(garbage);
   }
 
+  void collect_job(bool keeps_claims = true) {
+    world.apply(state::DeregisterJob{"default", "web", false, {}, world.now});
+    evaluate();
+    for (const Alloc& alloc : world.allocs("web")) report_killed(alloc->id);
+    state::DeleteEvals garbage{.jobs = {{"default", "web"}}, .keeps_claims = keeps_claims};
+    for (const Alloc& alloc : world.allocs("web")) garbage.alloc_ids.push_back(alloc->id);
+    world.apply(garbage);
+    ASSERT_EQ(world.state.job("default", "web"), nullptr);
+  }
+
   std::vector<model::HostVolumeClaim> claims() const {
     std::vector<model::HostVolumeClaim> out;
     world.state.rows<state::HostVolumeClaims>("", [&](const auto& claim) {
@@ -187,6 +197,46 @@ TEST_F(StickyJob, FindsItsDataAfterAPurgeAndWarnsOfAnothers) {
   world.set_status(before.at(0), model::NodeStatus::down);
   world.run(sticky(service(1, "a")));
   EXPECT_TRUE(warnings().contains("has the data of web.web["));
+}
+
+TEST_P(StickyAtEachLevel, AnInstanceWaitsForItsVolumeAfterItsJobWasCollected) {
+  const Homes before = start(3, 1);
+  collect_job();
+  world.set_status(before.at(0), model::NodeStatus::down);
+  EXPECT_TRUE(wait_of(world.run(sticky(service(1, "a")))).ends_with("on node " + before.at(0) + ", which is down"));
+  EXPECT_EQ(live(), "");
+  set_node(before.at(0), model::NodeStatus::ready);
+  EXPECT_EQ(homes(), before);
+  EXPECT_FALSE(claims().at(0).outlived_job);
+}
+
+TEST_F(StickyJob, LosesItsClaimsToTheCollectionOfAnEarlierRelease) {
+  start(1, 1);
+  collect_job(false);
+  EXPECT_TRUE(claims().empty());
+}
+
+TEST_F(StickyJob, LeavesNoRowBehindOnceTheClaimsOfACollectedJobHaveEnded) {
+  start(3, 3);
+  world.apply(state::DeleteHostVolumeClaim{"default", claims().at(0).id, world.now});
+  collect_job();
+  ASSERT_EQ(claims().size(), 2U);
+  world.apply(state::DeleteHostVolumeClaim{"default", claims().at(0).id, world.now});
+  ASSERT_EQ(claims().size(), 1U);
+  world.apply(state::DeleteHostVolume{"default", claims().at(0).volume_id, world.now});
+  EXPECT_TRUE(claims().empty());
+  EXPECT_EQ(world.state.hash(), world.state.recomputed_hash());
+}
+
+TEST_F(StickyJob, KeepsNoClaimOfALaunchedOrSystemJob) {
+  start(1, 1);
+  model::Job job = *world.state.job("default", "web");
+  EXPECT_TRUE(state::outlives_collection(claims().at(0), job));
+  job.type = "system";
+  EXPECT_FALSE(state::outlives_collection(claims().at(0), job));
+  job.type = "batch";
+  job.parent_id = "nightly";
+  EXPECT_FALSE(state::outlives_collection(claims().at(0), job));
 }
 
 TEST_F(StickyJob, TakesOverOldClaimsWhoseAllocationsAreGone) {

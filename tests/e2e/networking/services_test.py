@@ -80,6 +80,19 @@ class ServicesTest(support.TestCase):
         agent.nomad("job", "stop", "-detach", "greeter")
         wait_until(lambda: agent.read("/v1/services") == [], "nothing is offered any more")
 
+    def test_a_deleted_instance_is_listed_again_after_a_restart_or_an_update(self) -> None:
+        agent = self.dev_agent()
+        self.run_job(agent, "greeter", group=GROUP)
+        alloc, = agent.running("greeter")
+        for renew in (lambda: self.said(agent, "alloc", "restart", alloc["ID"]),
+                      lambda: self.run_job(agent, "greeter", count=2, group=GROUP)):
+            one, = wait_until(lambda: self.instances(agent, "greeter"), "it is listed")
+            self.assertIn("Successfully deleted", self.said(agent, "service", "delete", "greeter", one["ID"]))
+            self.assertEqual(self.instances(agent, "greeter"), [])
+            self.assertIn("not found", agent.nomad("service", "delete", "greeter", one["ID"])[2])
+            renew()
+            wait_until(lambda: alloc["ID"] in [one["AllocID"] for one in self.instances(agent, "greeter")], "it is back")
+
     def follow(self, agent: Any) -> None:
         """Checks that a template lists the same service instances as `agent`."""
         self.run_job(agent, "balancer", task=LISTS)

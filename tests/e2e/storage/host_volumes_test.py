@@ -173,6 +173,23 @@ class HostVolumesTest(volumes.TestCase):
         self.refused(agent, "without force=true", "volume", "delete", "-type", "host", own["ID"])
         self.ok(agent, "volume", "delete", "-type", "host", "-force", own["ID"])
 
+    def test_a_claim_outlives_the_collection_of_its_job_until_a_purge(self):
+        agent = self.dev_agent()
+        self.create(agent, spec())
+        self.run_job(agent, "db", volumes.writer("db", SINGLE + "sticky = true"))
+        agent.running("db")
+        self.ok(agent, "job", "stop", "-detach", "db")
+
+        def is_collected():
+            self.ok(agent, "system", "gc")
+            return not agent.read("/v1/jobs")
+
+        support.wait_until(is_collected, "it is collected")
+        claim, = json.loads(self.ok(agent, "volume", "claim", "list", "-json"))
+        self.assertEqual((claim["JobID"], claim["OutlivedJob"]), ("db", True))
+        self.assertEqual(agent.request("DELETE", "/v1/job/db?purge=true").json()["EvalID"], "")
+        self.assertEqual(agent.read("/v1/volumes/claims"), [])
+
     @support.default_shape_only("bootstraps ACLs itself")
     def test_jobs_need_the_right_to_mount(self):
         agent = self.agent("dev", "acl { enabled = true }", dev=True).start().answers()
