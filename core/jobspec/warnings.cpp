@@ -135,6 +135,14 @@ void warn_of_identities(const model::TaskGroup& group, Errors& out) {
     }
 }
 
+void warn_of_disconnect(const model::TaskGroup& group, Errors& out) {
+  const auto& older = group.stop_after_client_disconnect;
+  if (older && *older > Duration{} && group.stop_on_client_after() != older)
+    out.push_back(
+        fmt::format("Group \"{}\" sets stop_after_client_disconnect, which has no effect beside disconnect.{}",
+                    group.name, group.disconnect->stop_on_client_after ? "stop_on_client_after" : "lost_after"));
+}
+
 void warn_of_promotion(const model::Job& job, Errors& out) {
   const auto canaries = [&](bool promoted) {
     return std::ranges::any_of(job.task_groups, [&](const model::TaskGroup& group) {
@@ -152,6 +160,7 @@ void warnings(const model::Job& job, Errors& out) {
     warn_of_update(group, out);
     if (job.is_service()) warn_of_sticky_canaries(group, out);
     warn_of_overlap(group, out);
+    warn_of_disconnect(group, out);
     if (!group.tasks.empty() &&
         std::ranges::all_of(group.tasks, [](const auto& task) { return task.lifecycle && task.lifecycle->sidecar; }))
       out.push_back(fmt::format("Group \"{}\" has no main task, so its sidecars are stopped at once", group.name));

@@ -127,6 +127,8 @@ struct TaskGroup {
   bool prevent_reschedule_on_lost = false;
 
   const Task* find_task(std::string_view task_name) const;
+  /// The `disconnect` block's setting, or else its older name, unless the block has `lost_after`, which excludes it.
+  std::optional<Duration> stop_on_client_after() const;
 };
 BOOST_DESCRIBE_STRUCT(TaskGroup, (),
                       (name, count, update, migrate, constraints, scaling, restart_policy, tasks, ephemeral_disk, meta,

@@ -8,6 +8,11 @@
 
 namespace core::model {
 
+std::optional<Duration> TaskGroup::stop_on_client_after() const {
+  const bool block_decides = disconnect && (disconnect->stop_on_client_after || disconnect->lost_after > Duration{});
+  return block_decides ? disconnect->stop_on_client_after : stop_after_client_disconnect;
+}
+
 const Task* TaskGroup::find_task(std::string_view task_name) const {
   for (const Task& task : tasks)
     if (task.name == task_name) return &task;

@@ -37,7 +37,7 @@ std::optional<Duration> lost_after(const model::TaskGroup& group) {
 }
 
 std::optional<Duration> client_stop_time(const model::TaskGroup& group) {
-  const auto after = group.disconnect ? group.disconnect->stop_on_client_after : group.stop_after_client_disconnect;
+  const auto after = group.stop_on_client_after();
   if (!after || *after <= Duration{}) return std::nullopt;
   Duration slowest{};
   for (const model::Task& task : group.tasks)

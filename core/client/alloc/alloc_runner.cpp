@@ -476,8 +476,7 @@ bool AllocRunner::waits_for_drivers() const {
 
 std::optional<Duration> AllocRunner::longest_disconnect() const {
   if (is_destroyed_ || tasks_.have_ended()) return std::nullopt;
-  const model::TaskGroup& group = *placement_.group;
-  return group.disconnect ? group.disconnect->stop_on_client_after : group.stop_after_client_disconnect;
+  return placement_.group->stop_on_client_after();
 }
 
 AllocCounts AllocRunner::counts() const {

@@ -299,6 +299,7 @@ std::optional<Duration> lost_after(const model::TaskGroup& group) {
 
 std::optional<Duration> stop_on_client_after(const model::TaskGroup& group) {
   if (group.disconnect && group.disconnect->stop_on_client_after) return group.disconnect->stop_on_client_after;
+  if (group.disconnect && group.disconnect->lost_after > Duration{}) return std::nullopt;
   return group.stop_after_client_disconnect;
 }
 

@@ -22,7 +22,7 @@ core::Duration pause_of(const model::TaskGroup& group) {
   out += std::max(group.update ? group.update->min_healthy_time : 0s,
                   group.migrate ? group.migrate->min_healthy_time : 0s);
   if (group.reschedule_policy) out += group.reschedule_policy->delay;
-  if (group.disconnect) out += group.disconnect->stop_on_client_after.value_or(0s);
+  out += group.stop_on_client_after().value_or(0s);
   for (const model::Task& task : group.tasks) out += task.shutdown_delay;
   core::Duration slowest_check{};
   for (const model::Service& service : services_of(group))

@@ -85,9 +85,9 @@ void ModelClient::look() {
   const core::Now now = agenda_.now();
   core::Instant next = core::Instant::never();
   for (auto& [id, alloc] : allocs_) {
-    const auto& disconnect = alloc.group().disconnect;
-    if (is_cut_off_ && !alloc.has_ended() && disconnect && disconnect->stop_on_client_after) {
-      const core::Instant stop_at = last_heard_ + *disconnect->stop_on_client_after;
+    const auto limit = alloc.group().stop_on_client_after();
+    if (is_cut_off_ && !alloc.has_ended() && limit) {
+      const core::Instant stop_at = last_heard_ + *limit;
       if (stop_at <= now.instant)
         alloc.stop(now);
       else

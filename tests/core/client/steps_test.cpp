@@ -239,6 +239,22 @@ TEST(Allocations, MayBeForbiddenToRunWithoutTheServers) {
   EXPECT_EQ(rig.running("a2"), 1);
 }
 
+TEST(Allocations, StopUnderTheOlderNameUnlessTheDisconnectBlockContradictsIt) {
+  Rig rig;
+  model::Job job = Rig::job_of({Rig::task("t")});
+  job.task_groups[0].stop_after_client_disconnect = seconds(60);
+  job.task_groups[0].disconnect = model::DisconnectStrategy{.reconcile = "keep_original"};
+  rig.run(seconds(2));
+  rig.place("a1", job);
+  job.task_groups[0].disconnect->lost_after = seconds(600);
+  rig.place("a2", job);
+  rig.run(seconds(10));
+  rig.server_failure_ = "No cluster leader";
+  rig.run(seconds(90));
+  EXPECT_EQ(rig.running("a1"), 0);
+  EXPECT_EQ(rig.running("a2"), 1);
+}
+
 // The normal interval between two heartbeats does not count as a disconnect.
 TEST(Allocations, RunOnBetweenHeartbeatsHoweverShortTheyMayRunAlone) {
   Rig rig;

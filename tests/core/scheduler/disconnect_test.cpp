@@ -166,6 +166,17 @@ TEST_F(SilentNode, IsNotReplacedBeforeItsClientHasStoppedIt) {
   EXPECT_EQ(status(), ClientStatus::lost);
 }
 
+TEST_F(SilentNode, IsWaitedForUnderTheOlderNameBesideADisconnectBlock) {
+  disconnect().reconcile = "keep_original";
+  job.task_groups[0].stop_after_client_disconnect = 25s;
+  job.task_groups[0].tasks[0].kill_timeout = 10s;
+  start(NodeStatus::down);
+  pass_time(34s);
+  EXPECT_EQ(status(), ClientStatus::unknown);
+  pass_time(1s);
+  EXPECT_EQ(status(), ClientStatus::lost);
+}
+
 TEST_F(SilentNode, IsWaitedForAgainAfterItWasBackWithoutAReport) {
   disconnect().stop_on_client_after = 25s;
   job.task_groups[0].tasks[0].kill_timeout = 10s;
