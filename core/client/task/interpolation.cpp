@@ -74,7 +74,7 @@ drivers::NetworkOptions network_options(const TaskPlace& place, const TaskEnv& e
   const drivers::Row* const row = place.driver_of(place.task);
   if (row == nullptr || row->network_options == nullptr) return {};
   // Interpolate with a copy of `env`, so that `config` does not count twice against the task's expansion limit.
-  return row->network_options(TaskEnv(env).interpolate(place.task.config));
+  return row->network_options(TaskEnv(env).interpolate_config(place.task.config));
 }
 
 Variables added_variables_in_services(const TaskPlace& place, const TaskEnv& env) {

@@ -84,7 +84,7 @@ void Task::prefetch_image(Turn& turn) {
                      .alloc = placement_.alloc,
                      .group = *placement_.group,
                      .task = *spec_,
-                     .config = env.interpolate(spec_->config),
+                     .config = env.interpolate_config(spec_->config),
                      .env = {},
                      .alloc_dir = fmt::format("{}/{}", facilities_.config.alloc_dir, placement_.alloc.id),
                      .mounts = {},

@@ -17,22 +17,24 @@ namespace {
 constexpr std::string_view secret_opening = "${secret.";
 constexpr std::size_t longest_secret_reference = 260;
 
-void add_secret_references(std::string_view text, std::set<std::string>& out) {
+// `has_escapes` is for a task's `config`, in which `$${` opens no reference.
+void add_secret_references(std::string_view text, std::set<std::string>& out, bool has_escapes = false) {
   for (auto open = text.find(secret_opening); open != std::string_view::npos;
        open = text.find(secret_opening, open + 1)) {
+    if (has_escapes && text.substr(0, open).ends_with('$')) continue;
     const std::string_view rest = text.substr(open, longest_secret_reference);
     if (const auto close = rest.find('}'); close != std::string_view::npos) out.emplace(rest.substr(0, close + 1));
   }
 }
 
-void add_secret_references_in(const boost::json::value& value, std::set<std::string>& out) {
-  if (const auto* const text = value.if_string()) add_secret_references(*text, out);
+void add_secret_references_in(const boost::json::value& value, std::set<std::string>& out, bool has_escapes = false) {
+  if (const auto* const text = value.if_string()) add_secret_references(*text, out, has_escapes);
   if (const auto* const list = value.if_array())
-    for (const boost::json::value& item : *list) add_secret_references_in(item, out);
+    for (const boost::json::value& item : *list) add_secret_references_in(item, out, has_escapes);
   if (const auto* const object = value.if_object())
     for (const auto& item : *object) {
-      add_secret_references(item.key(), out);
-      add_secret_references_in(item.value(), out);
+      add_secret_references(item.key(), out, has_escapes);
+      add_secret_references_in(item.value(), out, has_escapes);
     }
 }
 
@@ -50,7 +52,7 @@ std::vector<const model::ServiceCheck*> script_checks_for(const TaskPlace& place
 
 std::string unknown_secret_in(const TaskEnv& env, const boost::json::value& written) {
   std::set<std::string> references;
-  add_secret_references_in(written, references);
+  add_secret_references_in(written, references, true);
   const auto unknown = std::ranges::find_if(references, [&](const auto& one) { return env.secret(one) == nullptr; });
   return unknown == references.end() ? "" : *unknown;
 }

@@ -332,19 +332,43 @@ std::string TaskEnv::interpolate_alone(std::string_view text) const {
   return out;
 }
 
-boost::json::value TaskEnv::interpolate(const boost::json::value& value) const {
-  if (const auto* text = value.if_string()) return boost::json::value(interpolate(std::string_view(*text)));
+namespace {
+
+// Replaces every string in `value`, including object keys.
+template <class Replace>
+boost::json::value with_strings_replaced(const boost::json::value& value, const Replace& replace) {
+  if (const auto* text = value.if_string()) return boost::json::value(replace(*text));
   if (const auto* list = value.if_array()) {
     boost::json::array out;
-    for (const boost::json::value& item : *list) out.push_back(interpolate(item));
+    for (const boost::json::value& item : *list) out.push_back(with_strings_replaced(item, replace));
     return out;
   }
   if (const auto* object = value.if_object()) {
     boost::json::object out;
-    for (const auto& [key, item] : *object) out[interpolate(std::string_view(key))] = interpolate(item);
+    for (const auto& [key, item] : *object) out[replace(key)] = with_strings_replaced(item, replace);
     return out;
   }
   return value;
+}
+
+}  // namespace
+
+boost::json::value TaskEnv::interpolate(const boost::json::value& value) const {
+  return with_strings_replaced(value, [this](std::string_view text) { return interpolate(text); });
+}
+
+boost::json::value TaskEnv::interpolate_config(const boost::json::value& config) const {
+  return with_strings_replaced(config, [this](std::string_view text) {
+    std::string out;
+    std::size_t from = 0;
+    for (std::size_t brace = text.find('{', 2); brace != std::string_view::npos; brace = text.find('{', brace + 1)) {
+      const std::string_view opening = text.substr(brace - 2, 3);
+      if (opening != "$${" && opening != "%%{") continue;
+      out.append(interpolate(text.substr(from, brace - 2 - from))).append(opening.substr(1));
+      from = brace + 1;
+    }
+    return out + interpolate(text.substr(from));
+  });
 }
 
 namespace {

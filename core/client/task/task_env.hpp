@@ -79,6 +79,9 @@ class TaskEnv {
   std::string interpolate_alone(std::string_view text) const;
   /// Interpolates all strings in `value`, including object keys.
   boost::json::value interpolate(const boost::json::value& value) const;
+  /// The same for a task's `config`, in which `$${` also means a literal `${`, and `%%{` a literal `%{`. Nomad has
+  /// these escapes only there, because it reads `config` as HCL a second time.
+  boost::json::value interpolate_config(const boost::json::value& config) const;
   /// True if references were left unexpanded because max_expansion_bytes was exceeded. The task must not start.
   bool has_overflowed() const { return expanded_ > max_expansion_bytes; }
 

@@ -56,7 +56,7 @@ std::expected<drivers::TaskOrder, drivers::Refused> Task::order() const {
   const TaskEnv& env = prepared_->env;
   if (const std::string unknown = spec_->secrets.empty() ? "" : unknown_secret_in(env, spec_->config); !unknown.empty())
     return invalid_task(fmt::format("failed to parse config: the task's secrets have no value for {}", unknown));
-  boost::json::value config = env.interpolate(spec_->config);
+  boost::json::value config = env.interpolate_config(spec_->config);
   const model::DnsConfig dns = dns_of(place(), env, {}).value_or(model::DnsConfig{});
   const std::string name_server =
       facilities_.config.dns.enabled ? client_name_server(place(), network_options(place(), env)) : "";

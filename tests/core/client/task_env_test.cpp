@@ -63,6 +63,19 @@ struct Place {
   TaskPlace at() { return {alloc, job->task_groups[0], task(), node, "global", "/var/allocs"}; }
 };
 
+TEST(TaskEnv, ReadsEscapesOnlyInAConfig) {
+  Place place;
+  const TaskEnv env(place.at());
+  const boost::json::value written = boost::json::parse(
+      R"({"$${k}": ["$${NOMAD_DC} ${NOMAD_DC}", "%%{code}%{x}", "$$ $$$${a}$${b}", "${unknown:-x}", "{", "$${secret.a.b}"]})");
+  EXPECT_EQ(
+      env.interpolate_config(written),
+      boost::json::parse(
+          R"({"${k}": ["${NOMAD_DC} dc1", "%{code}%{x}", "$$ $$${a}${b}", "${unknown:-x}", "{", "${secret.a.b}"]})"));
+  EXPECT_EQ(unknown_secret_in(env, written), "");
+  EXPECT_EQ(env.interpolate(std::string_view("$${NOMAD_DC} %%{code}")), "$dc1 %%{code}");
+}
+
 TEST(TaskEnv, HasEveryVariableOfNomad) {
   Place place;
   const std::string root = "/var/allocs/013d598a-b28f-452a-a784-e2ca1668756f";
