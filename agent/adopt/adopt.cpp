@@ -53,8 +53,9 @@ void check_groups(const adoption::Machine& machine, adoption::Findings& out) {
     core::model::Job job = *alloc.alloc.job;
     job.task_groups = {alloc.group()};
     job.periodic.reset();
+    // check_client() has reported the obstacles of kind "csi" already.
     for (const cli::migrate::Finding& finding : cli::migrate::check_job(job, {}))
-      if (finding.severity == cli::migrate::Severity::blocked)
+      if (finding.severity == cli::migrate::Severity::blocked && finding.kind != "csi")
         out.blockers.push_back(
             fmt::format("Allocation {}: {}. Change or stop the job under HashiCorp's Nomad; if that is paused, run "
                         "\"nomad operator migrate resume\" first",

@@ -10,6 +10,7 @@
 #include "core/client/task/restart_policy.hpp"
 #include "core/client/volumes/host_plugin.hpp"
 #include "core/drivers/driver.hpp"
+#include "core/migration/adoptable.hpp"
 #include "core/migration/cloud_needs.hpp"
 #include "core/migration/releases.hpp"
 
@@ -44,7 +45,6 @@ void check_task(const Machine& machine, const NomadAlloc& alloc, const model::Ta
   const NomadTask& nomad = alloc.tasks.at(task.name);
   const Fate fate = fate_of(machine, alloc, task);
   if (fate == Fate::has_ended) return;
-  if (task.csi_plugin_config) out.blockers.push_back(who + " is a CSI plugin, which cannot be adopted. Drain the node");
   const std::string folder = machine.folders.alloc + '/' + alloc.alloc.id;
   if (fate != Fate::not_started && !machine.present.contains(folder))
     out.blockers.push_back(
@@ -67,10 +67,8 @@ void check_task(const Machine& machine, const NomadAlloc& alloc, const model::Ta
 
 void check_alloc(const Machine& machine, const NomadAlloc& alloc, Findings& out) {
   const std::string who = "Allocation " + label_of(alloc.alloc.id, alloc.alloc.name);
-  for (const auto& [name, volume] : alloc.group().volumes)
-    if (volume.type == "csi")
-      out.blockers.push_back(
-          fmt::format("{} uses the CSI volume {}, which cannot be adopted. Drain the node", who, volume.source));
+  for (const std::string& obstacle : migration::obstacles_to_adoption(alloc.group()))
+    out.blockers.push_back(fmt::format("{} {}. Drain the node", who, obstacle));
   const auto network = network_of(machine, alloc);
   const bool has_running_container = std::ranges::any_of(alloc.group().tasks, [&](const model::Task& task) {
     return fate_of(machine, alloc, task) == Fate::keeps_running;

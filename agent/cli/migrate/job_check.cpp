@@ -18,6 +18,7 @@
 #include "core/jobspec/support.hpp"
 #include "core/jobspec/traits.hpp"
 #include "core/jobspec/validate.hpp"
+#include "core/migration/adoptable.hpp"
 #include "core/migration/cloud_needs.hpp"
 #include "core/migration/releases.hpp"
 
@@ -59,11 +60,13 @@ std::vector<Finding> check_group(const core::model::TaskGroup& group) {
          fmt::format("Group \"{}\" would get a second copy when its node is lost. Run the job with "
                      "disconnect {{ replace = false, lost_after = ... }} in place of prevent_reschedule_on_lost",
                      group.name)});
-  if (std::ranges::any_of(group.volumes, [](const auto& volume) { return volume.second.type == "csi"; }))
-    out.push_back({Severity::note, "csi",
-                   "A machine with a CSI volume cannot be adopted. Stop the job before the cluster is paused, and run "
-                   "it again after the move"});
   return out;
+}
+
+// A stopped or finished job has no allocations of its own to adopt, and neither has a parent.
+Severity severity_for_adoption(const core::model::Job& job) {
+  const bool is_parent = job.is_periodic() || job.is_parameterized();
+  return job.stop || job.status == core::model::JobStatus::dead || is_parent ? Severity::note : Severity::blocked;
 }
 
 }  // namespace
@@ -85,6 +88,10 @@ std::vector<Finding> check_job(const core::model::Job& job, const core::cron::Ti
   for (const std::string& error : validation.errors) add(Severity::blocked, "invalid", error);
   for (const core::model::TaskGroup& group : job.task_groups)
     for (const Finding& finding : check_group(group)) add(finding.severity, finding.kind, finding.message);
+  for (const core::model::TaskGroup& group : job.task_groups)
+    for (const std::string& obstacle : core::migration::obstacles_to_adoption(group))
+      add(severity_for_adoption(job), "csi",
+          fmt::format("Group \"{}\" {}. The job must be stopped while its machines move", group.name, obstacle));
   for (const std::string& cloud : core::migration::clouds_read_by(job))
     add(Severity::note, "cloud",
         fmt::format("The job uses platform.{0}.* attributes, which clients have only with client.cloud = \"{0}\"",

@@ -122,6 +122,19 @@ class AddressTest(support.TestCase):
         self.assertEqual((report["Verdict"], report["Cluster"], report["EndedLaunches"]), ("runs", [], 1))
         self.assertIn("Jobs checked: 3 (runs: 3, differs: 0, blocked: 0)", check(self.nomad.address)[1])
 
+    def test_a_job_that_adopt_refuses_is_blocked_until_it_is_stopped(self):
+        def with_volume(name, **more):
+            job = stored(name, **more)
+            job["TaskGroups"][0]["Volumes"] = {"v": {"Name": "v", "Type": "csi", "Source": "disk", "AttachmentMode": "file-system",
+                                                     "AccessMode": "single-node-writer"}}
+            return job
+
+        plugin = {"CSIPluginConfig": {"ID": "disks", "Type": "node", "MountDir": "/csi"}}
+        self.nomad.jobs = [with_volume("a"), with_volume("b", Stop=True), with_volume("c", Status="dead"), stored("d", task=plugin)]
+        self.serve()
+        self.assertEqual({job["ID"]: findings(job["Findings"]) for job in self.report(2)["Jobs"]},
+                         {"a": [("blocked", "csi")], "b": [("note", "csi")], "c": [("note", "csi")], "d": [("blocked", "csi")]})
+
     def test_what_only_older_or_newer_releases_do(self):
         self.nomad.answers["/v1/agent/members"]["Members"][0]["Tags"]["build"] = "1.9.7"
         self.nomad.answers["/v1/nodes"].append({"Name": "elm"})
