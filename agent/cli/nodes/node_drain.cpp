@@ -58,13 +58,19 @@ class DrainMonitor {
 
   int run() {
     while (true) {
-      auto allocs = call_.api().get("/v1/node/" + url_escaped(id_) + "/allocations");
-      if (!allocs) return call_.fail(line("Error monitoring allocations: " + allocs.error().text));
-      tell(*allocs);
+      // The node is read first, so that the last list of allocations is not older than the end of the drain.
       auto node = call_.api().get("/v1/node/" + url_escaped(id_));
       if (!node) return call_.fail(line("Error monitoring node: " + node.error().text));
+      auto allocs = call_.api().get("/v1/node/" + url_escaped(id_) + "/allocations");
+      if (!allocs) return call_.fail(line("Error monitoring allocations: " + allocs.error().text));
+      const std::size_t unconfirmed = tell(*allocs, text(*node, "Status") == "ready");
       if (!at(*node, "DrainStrategy").is_object()) {
         call_.output(line("Drain complete for node " + id_));
+        if (unconfirmed > 0)
+          call_.warn(
+              line(fmt::format("Node {} has not confirmed the end of {} of its allocations. Their tasks may still "
+                               "be running",
+                               quoted(id_), unconfirmed)));
         return 0;
       }
       if (text(*node, "Status") == "down" && !std::exchange(told_down_, true))
@@ -81,8 +87,9 @@ class DrainMonitor {
 
   std::string line(const std::string& words) const { return format_time(call_.io().now()) + ": " + words; }
 
-  void tell(const Json& allocs) {
-    std::size_t running = 0;
+  /// Returns the number of allocations whose client has not reported an end. A client that is back stops lost ones.
+  std::size_t tell(const Json& allocs, bool is_node_ready) {
+    std::size_t unconfirmed = 0;
     for (const auto& alloc : items(allocs)) {
       const auto id = text(alloc, "ID");
       const Seen now{text(alloc, "ClientStatus"), text(alloc, "DesiredStatus"),
@@ -100,10 +107,13 @@ class DrainMonitor {
       if (!words.empty()) call_.output(line(fmt::format("Alloc {} {}", quoted(id), words)));
       seen_[id] = now;
       const bool counts = !ignore_system_ || text(at(alloc, {"Job", "Type"})) != "system";
-      if (counts && (now.client == "running" || now.client == "pending")) ++running;
+      const bool has_ended =
+          now.client == "complete" || now.client == "failed" || (now.client == "lost" && is_node_ready);
+      if (counts && !has_ended) ++unconfirmed;
     }
-    if (running == 0 && !std::exchange(told_empty_, true))
+    if (unconfirmed == 0 && !std::exchange(told_empty_, true))
       call_.output(line(fmt::format("All allocations on node {} have stopped", quoted(id_))));
+    return unconfirmed;
   }
 
   Call& call_;
