@@ -68,7 +68,7 @@ int var_get(Call& call) {
   const auto variable = call.api().get(var_path(call.args[0]));
   if (!variable && variable.error().status == 404) return call.fail("Variable not found");
   if (!variable) return call.fail("Error retrieving variable: " + variable.error().text);
-  call.set_ui_page({"View variable details", "/variables/var/" + ui_name(call.api(), call.args[0])});
+  call.set_ui_page({"View variable details", "/variables/var/" + ui_name(call.api(), plain_path(call.args[0]))});
   if (item.empty()) return shown.print(call, *variable);
   const Json& value = at(*variable, {"Items", item});
   if (!value.is_string()) return call.fail(fmt::format("Variable does not contain {} item", quoted(item)));
@@ -102,11 +102,13 @@ int var_list(Call& call) {
     return call.usage(words.empty() ? "A template must be supplied using '-template' when using go-template formatting"
                                     : "The '-template' flag is only valid when using 'go-template' formatting");
   Query query = flags.query();
-  if (!call.args.empty()) query["prefix"] = call.args[0];
+  // No stored path starts with a slash. One at the end of a prefix selects a folder.
+  std::string prefix = call.args.empty() ? "" : call.args[0];
+  prefix.erase(0, prefix.find_first_not_of('/'));
+  if (!prefix.empty()) query["prefix"] = prefix;
   const auto list = call.api().get("/v1/vars", query);
   if (!list) return call.fail("Error retrieving vars: " + list.error().text);
-  call.set_ui_page(
-      {"View Nomad variables", call.args.empty() ? "/variables" : "/variables/path/" + url_escaped(call.args[0])});
+  call.set_ui_page({"View Nomad variables", prefix.empty() ? "/variables" : "/variables/path/" + url_escaped(prefix)});
   const std::string& next = call.api().next_token();
   if (form == "json") {
     const Json page = {{"Data", *list}, {"QueryMeta", {{"NextToken", next}}}};

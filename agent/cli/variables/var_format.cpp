@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "agent/cli/output/times.hpp"
+#include "core/base/text.hpp"
 
 namespace agent::cli {
 namespace {
@@ -54,7 +55,10 @@ std::string wrapped(std::string_view words, std::string_view before) {
 
 }  // namespace
 
-std::string var_path(const std::string& path) {
+std::string plain_path(std::string_view written) { return std::string(core::base::trimmed(written, "/ \t\r\n")); }
+
+std::string var_path(const std::string& written) {
+  const std::string path = plain_path(written);
   // Slashes are not escaped, because the variable path is part of the URL path.
   std::string out = "/v1/var/";
   for (std::size_t from = 0; from <= path.size();) {

@@ -22,7 +22,10 @@ struct VarOutput {
   int print(Call& call, const Json& variable) const;
 };
 
-std::string var_path(const std::string& path);
+/// Returns a variable's path as the servers store it: without spaces and slashes at either end.
+std::string plain_path(std::string_view written);
+/// Returns the route of the variable, whose path need not be plain.
+std::string var_path(const std::string& written);
 /// Returns JSON with two-space indentation and the same field order as Nomad's CLI.
 std::string var_json(const Json& variable);
 std::string var_hcl(const Json& variable);

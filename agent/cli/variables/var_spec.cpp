@@ -9,6 +9,7 @@
 #include <boost/json/object.hpp>
 
 #include "agent/cli/files.hpp"
+#include "agent/cli/variables/var_format.hpp"
 #include "core/base/utf8.hpp"
 #include "core/describe/json.hpp"
 #include "core/hcl/hcl.hpp"
@@ -18,13 +19,6 @@ namespace agent::cli {
 namespace {
 
 bool is_file(const std::string& argument) { return argument.starts_with('@'); }
-
-std::string plain_path(std::string path) {
-  path = trimmed(path);
-  while (path.starts_with('/')) path.erase(0, 1);
-  while (path.ends_with('/')) path.pop_back();
-  return path;
-}
 
 std::expected<VarSpec, std::string> spec_of_hcl(const std::string& bytes) {
   namespace hcl = core::hcl;
@@ -117,6 +111,7 @@ std::expected<VarSpec, std::string> VarSpecReader::take(std::vector<std::string>
   }
   auto spec = parse(bytes);
   if (!spec) return spec;
+  spec->path = plain_path(spec->path);
   // A variable written to a different path or namespace is a copy, so the file's indexes do not apply.
   const std::string& name_space = call_.api().options().name_space;
   const bool is_elsewhere =
@@ -124,7 +119,6 @@ std::expected<VarSpec, std::string> VarSpecReader::take(std::vector<std::string>
   if (!name_space.empty()) spec->namespace_ = name_space;
   if (!path.empty()) spec->path = path;
   if (is_elsewhere) spec->create_index = spec->modify_index = 0;
-  spec->path = plain_path(spec->path);
   return spec;
 }
 

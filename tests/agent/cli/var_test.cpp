@@ -38,6 +38,18 @@ TEST(Var, IsShownInEachForm) {
   EXPECT_EQ(fake.err, "Variable not found\n");
 }
 
+TEST(Var, EveryCommandIgnoresSlashesAtTheEndsOfAPath) {
+  Fake fake;
+  for (const std::string method : {"GET", "PUT", "DELETE"}) fake.answer(method + " /v1/var/app/db", stored);
+  for (const std::string path : {"/app/db", "app/db/", " //app/db/ "})
+    for (const std::vector<std::string>& words :
+         {std::vector<std::string>{"var", "put", path, "a=b"}, {"var", "get", path}, {"var", "purge", path}})
+      EXPECT_EQ(fake.run(words), 0) << fake.asked.back();
+  fake.answer("GET /v1/vars", "[]");
+  EXPECT_EQ(fake.run({"var", "list", "/app"}), 0) << fake.err;
+  EXPECT_TRUE(fake.asked.back().ends_with("prefix=app")) << fake.asked.back();
+}
+
 TEST(Var, WhatIsShownAsHclCanBeWrittenBack) {
   Fake fake;
   fake.answer("GET /v1/var/app/db", stored);
