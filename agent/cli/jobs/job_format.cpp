@@ -166,7 +166,16 @@ std::string format_next_launch(const Json& job, const Streams& io) {
   for (const auto& spec : specs)
     if (const auto cron = core::cron::Cron::parse(spec))
       if (const auto time = cron->next(now / second, *zone); time && (!next || *time < *next)) next = time;
-  return next ? fmt::format("{} ({})", format_time(*next * second), ago(*next * second, now / second * second)) : "";
+  return next ? format_launch(job, *next * second, io) : "";
+}
+
+std::string format_launch(const Json& job, std::int64_t nanos, const Streams& io) {
+  constexpr std::int64_t second = 1'000'000'000;
+  const std::int64_t now = io.now() / second;
+  // The servers may know a zone that this machine lacks. UTC then tells the same instant.
+  const auto zone = zone_named(text(at(job, "Periodic"), "TimeZone"), io, now);
+  return fmt::format("{} ({})", format_time_in_zone(nanos, zone ? zone->offset_at(nanos / second) : 0),
+                     ago(nanos, now * second));
 }
 
 std::string format_job_basics(const Json& job, const Streams& io) {

@@ -15,6 +15,8 @@ std::string format_jobs(const Json& jobs, bool with_namespace);
 
 /// "2026-11-22T12:16:28Z (5h from now)": when a periodic job is launched next; empty when it is not.
 std::string format_next_launch(const Json& job, const Streams& io);
+/// The same for a launch at a given time. Both are in the job's `time_zone`, in which its schedule is written.
+std::string format_launch(const Json& job, std::int64_t nanos, const Streams& io);
 
 /// The first block of `job status ID`, from /v1/job/ID.
 std::string format_job_basics(const Json& job, const Streams& io);

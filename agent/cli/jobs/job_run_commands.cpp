@@ -153,7 +153,7 @@ int job_plan(Call& call) {
     call.output(trimmed(format_job_diff(found, verbose, paint)) + "\n");
   }
   call.output(paint.bold("Scheduler dry-run:"));
-  call.output(format_dry_run(*plan, *job, call.io().now(), paint) + "\n");
+  call.output(format_dry_run(*plan, *job, call.io(), paint) + "\n");
   warn(call, text(*plan, "Warnings"));
   if (const std::string evicted = format_preemptions(*plan, paint); !evicted.empty()) call.output(evicted);
   if (call.names_namespace()) file.repeated += fmt::format("-namespace={} ", quoted(call.asked_namespace()));

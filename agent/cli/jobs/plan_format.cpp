@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "agent/cli/jobs/job_format.hpp"
 #include "agent/cli/jobs/placement.hpp"
 #include "agent/cli/output/times.hpp"
 
@@ -156,6 +157,12 @@ std::string format_job_diff(const Json& diff, bool verbose, const Paint& paint) 
 }
 
 std::string format_dry_run(const Json& plan, const Json& job, std::int64_t now, const Paint& paint) {
+  Streams io;
+  io.now = [now] { return now; };
+  return format_dry_run(plan, job, io, paint);
+}
+
+std::string format_dry_run(const Json& plan, const Json& job, const Streams& io, const Paint& paint) {
   std::string out;
   const Json* rolling = nullptr;
   for (const auto& eval : items(plan, "CreatedEvals")) {
@@ -175,11 +182,9 @@ std::string format_dry_run(const Json& plan, const Json& job, std::int64_t now, 
     out += paint.green("- Rolling update, next evaluation will be in " + go_duration(number(*rolling, "Wait")) + ".") +
            "\n";
   }
-  constexpr std::int64_t second = 1'000'000'000;
   const auto next = parse_time(text(plan, "NextPeriodicLaunch"));
   if (next && !at(job, "ParameterizedJob").is_object()) {
-    out += paint.green(fmt::format("- If submitted now, next periodic launch would be at {} ({}).", format_time(*next),
-                                   ago(*next, now / second * second))) +
+    out += paint.green("- If submitted now, next periodic launch would be at " + format_launch(job, *next, io) + ".") +
            "\n";
   }
   return without_end(std::move(out), "\n");

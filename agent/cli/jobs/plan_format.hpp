@@ -6,6 +6,7 @@
 
 #include "agent/cli/json.hpp"
 #include "agent/cli/output/columns.hpp"
+#include "agent/cli/streams.hpp"
 
 namespace agent::cli {
 
@@ -13,6 +14,8 @@ namespace agent::cli {
 std::string format_job_diff(const Json& diff, bool verbose, const Paint& paint);
 
 /// The lines under "Scheduler dry-run:".
+std::string format_dry_run(const Json& plan, const Json& job, const Streams& io, const Paint& paint);
+/// The same at the time `now`, ignoring the ZONEINFO variable.
 std::string format_dry_run(const Json& plan, const Json& job, std::int64_t now, const Paint& paint);
 
 /// The allocations that would be evicted; many are counted by job. Empty: there are none.

@@ -45,11 +45,18 @@ std::string format_time(std::int64_t nanos) {
   const std::time_t at = static_cast<std::time_t>(nanos / second);
   std::tm local{};
   if (!localtime_r(&at, &local)) return {};
-  const auto date = fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}", local.tm_year + 1900, local.tm_mon + 1,
-                                local.tm_mday, local.tm_hour, local.tm_min, local.tm_sec);
-  if (local.tm_gmtoff == 0) return date + "Z";
-  const auto east = std::abs(local.tm_gmtoff);
-  return fmt::format("{}{}{:02}:{:02}", date, local.tm_gmtoff < 0 ? '-' : '+', east / 3600, east / 60 % 60);
+  return format_time_in_zone(nanos, local.tm_gmtoff);
+}
+
+std::string format_time_in_zone(std::int64_t nanos, std::int64_t seconds_east) {
+  const auto at = static_cast<std::time_t>((nanos / second) + seconds_east);
+  std::tm there{};
+  if (nanos < second || gmtime_r(&at, &there) == nullptr) return {};
+  const auto date = fmt::format("{:04}-{:02}-{:02}T{:02}:{:02}:{:02}", there.tm_year + 1900, there.tm_mon + 1,
+                                there.tm_mday, there.tm_hour, there.tm_min, there.tm_sec);
+  if (seconds_east == 0) return date + "Z";
+  const auto east = std::abs(seconds_east);
+  return fmt::format("{}{}{:02}:{:02}", date, seconds_east < 0 ? '-' : '+', east / 3600, east / 60 % 60);
 }
 
 std::string ago(std::int64_t then, std::int64_t now) {

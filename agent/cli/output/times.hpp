@@ -10,6 +10,8 @@ namespace agent::cli {
 
 /// "2026-11-22T12:16:28Z" in the zone of this machine; empty for nothing and for times before 1970.
 std::string format_time(std::int64_t nanos);
+/// The same in a zone that is so many seconds east of UTC.
+std::string format_time_in_zone(std::int64_t nanos, std::int64_t seconds_east);
 /// The two largest units of the distance: "9s ago", "3m12s ago", "5s from now"; empty for no time.
 std::string ago(std::int64_t then, std::int64_t now);
 /// "2026-11-22 12:16:28.5 +0000 UTC": Go's Time.String, of a time as the API writes it. The zero time for other text.

@@ -74,6 +74,14 @@ class ToolsTest(support.TestCase):
             plan = agent.request("POST", "/v1/job/noon/plan", job).json()
             self.assertIn(f"T{hour}:00:00", plan["NextPeriodicLaunch"], zone)
 
+    def test_a_launch_is_shown_in_the_zone_of_its_job(self):
+        agent = self.dev_agent()
+        more = 'periodic {\ncrons = ["0 16 * * *"]\ntime_zone = "Asia/Kolkata"\n}'
+        path = self.write("tea.nomad", support.job("tea", kind="batch", more=more))
+        with mock.patch.dict(os.environ, TZ="XXX4"):
+            for command in (("plan", path), ("run", path), ("status", "tea")):
+                self.assertIn("T16:00:00+05:30", agent.nomad("job", *command)[1], command)
+
 
 if __name__ == "__main__":
     unittest.main()
