@@ -6,6 +6,7 @@
 #include <boost/json/array.hpp>
 
 #include "core/describe/json.hpp"
+#include "core/describe/loose_json.hpp"
 
 namespace agent::config {
 namespace {
@@ -16,8 +17,14 @@ using core::describe::Kind;
 using core::describe::Type;
 
 constexpr std::array growing_lists{"start_join", "retry_join", "enabled_schedulers", "servers"};
-// Zero turns these limits off. For other settings, it keeps the earlier value.
-constexpr std::array limits_with_zero{"https_handshake_timeout", "decompression_file_count_limit"};
+// Zero has a meaning in these settings, as in Nomad. In the others it keeps the earlier value.
+constexpr std::array settings_with_zero{// no limit
+                                        "https_handshake_timeout", "decompression_file_count_limit",
+                                        "http_read_timeout", "gcs_timeout", "git_timeout", "hg_timeout", "s3_timeout",
+                                        // no waiting; `min` and `max` are a template's
+                                        "min", "max", "max_kill_timeout", "node_gc_threshold", "job_gc_threshold",
+                                        "eval_gc_threshold", "batch_eval_gc_threshold", "deployment_gc_threshold",
+                                        "acl_token_gc_threshold", "root_key_gc_threshold"};
 
 bool is_zero(const json::value& value) {
   if (value.is_string()) return value.get_string().empty();
@@ -78,7 +85,7 @@ class Merger {
         if (!is_zero(later) || (fallback && *static_cast<const bool*>(fallback))) slot = later;
         break;
       default:
-        if (!is_zero(later) || std::ranges::count(limits_with_zero, field.name) != 0) slot = later;
+        if (!is_zero(later) || std::ranges::count(settings_with_zero, field.name) != 0) slot = later;
     }
     if (slot.is_null()) into.erase(field.json_name);
   }
@@ -115,6 +122,16 @@ class Merger {
   }
 };
 
+// If only one end of `client.template.wait` is given, the other end's default yields to it. A `max` of zero is only a
+// limit beside a `min` of zero.
+void fit_template_wait(const Fragment& fragment, const TemplateWait& usual, TemplateWait& wait) {
+  const json::object& given = core::describe::LooseJson(fragment, "Client").at("/Template/Wait").object();
+  if (given.empty()) return;
+  if (!given.contains("Min")) wait.min = std::min(wait.min, wait.max);
+  if (!given.contains("Max") || (wait.max == Duration{} && wait.min > Duration{}))
+    wait.max = std::max(usual.max, wait.min);
+}
+
 }  // namespace
 
 void merge(Fragment& into, const Fragment& later) {
@@ -129,6 +146,7 @@ std::expected<AgentConfig, std::string> apply(const AgentConfig& base, const Fra
   const auto read =
       core::describe::from_json(core::describe::type_of<AgentConfig>(), whole, &config, {.refuse_unknown = true});
   if (!read) return std::unexpected(read.error().text());
+  fit_template_wait(fragment, base.client.template_.wait, config.client.template_.wait);
   return config;
 }
 

@@ -69,7 +69,7 @@ struct DrainOnShutdown {
 };
 BOOST_DESCRIBE_STRUCT(DrainOnShutdown, (), (deadline, force, ignore_system_jobs))
 
-/// Minimum and maximum time to wait before rendering a template again. A zero duration means that the value is not set.
+/// Minimum and maximum time to wait before rendering a template again. In `wait_bounds`, zero means no bound.
 struct TemplateWait {
   Duration min{};
   Duration max{};

@@ -216,6 +216,34 @@ TEST(AgentConfig, ValuesAreTakenAsNomadTakesThem) {
   EXPECT_NE(error_of("client { max_kill_timeout = \"30\" }"), "");
 }
 
+TEST(AgentConfig, KeepsAZeroThatHasAMeaning) {
+  const AgentConfig config = config_of({R"(server { job_gc_threshold = "1h" })", R"(
+      server { job_gc_threshold = "0s" node_gc_threshold = "0s" job_gc_interval = "0s" }
+      client { max_kill_timeout = "0s" artifact { git_timeout = "0s" http_read_timeout = "0s" } })"});
+  EXPECT_EQ(config.server.job_gc_threshold, 0s);
+  EXPECT_EQ(config.server.node_gc_threshold, 0s);
+  EXPECT_EQ(config.server.job_gc_interval, 5min);
+  EXPECT_EQ(config.client.max_kill_timeout, 0s);
+  EXPECT_EQ(config.client.artifact.git_timeout, 0s);
+  EXPECT_EQ(config.client.artifact.http_read_timeout, 0s);
+}
+
+TEST(AgentConfig, FitsTheDefaultOfATemplateWaitToTheEndThatIsGiven) {
+  const auto seconds_of = [](const std::string& keys) {
+    const std::string text = "client { template { wait { " + keys + " } } }";
+    const TemplateWait wait = config_of({text.c_str()}).client.template_.wait;
+    return std::to_string(wait.min / 1s) + ".." + std::to_string(wait.max / 1s);
+  };
+  EXPECT_EQ(seconds_of(""), "5..240");
+  EXPECT_EQ(seconds_of(R"(min = "0s" max = "0s")"), "0..0");
+  EXPECT_EQ(seconds_of(R"(min = "0s" max = "1s")"), "0..1");
+  EXPECT_EQ(seconds_of(R"(min = "0s")"), "0..240");
+  EXPECT_EQ(seconds_of(R"(max = "2s")"), "2..2");
+  EXPECT_EQ(seconds_of(R"(min = "10m")"), "600..600");
+  EXPECT_EQ(seconds_of(R"(min = "1s" max = "0s")"), "1..240");
+  EXPECT_EQ(seconds_of(R"(min = "3s" max = "2s")"), "3..2") << "left for validation to refuse";
+}
+
 TEST(AgentConfig, NamesWhatAReloadDoesNotTakeUp) {
   const char* base = "data_dir = \"/d\" client { enabled = true meta { a = \"1\" } }";
   const AgentConfig running = config_of({base});
