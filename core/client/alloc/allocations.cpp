@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/client/node/drivers.hpp"
+#include "core/client/servers/alloc_report.hpp"
 #include "core/model/capacity.hpp"
 #include "core/model/device_use.hpp"
 #include "core/model/host_ports.hpp"
@@ -28,21 +29,6 @@ bool share_a_core(const model::Allocation& one, const model::Allocation& other) 
       for (const auto& [other_name, other_task] : other.allocated_resources.tasks)
         if (std::ranges::count(other_task.cpu.reserved_cores, core) != 0) return true;
   return false;
-}
-
-// Whether the servers' copy of an allocation lacks something that the client reports.
-bool lacks_a_report(const model::Allocation& stored, const model::Allocation& own) {
-  const auto has_health = [](const model::Allocation& one) {
-    return one.deployment_status && one.deployment_status->healthy.has_value();
-  };
-  const auto is_same_run = [](const auto& one, const auto& other) {
-    return one.second.state == other.second.state && one.second.restarts == other.second.restarts &&
-           one.second.prefetched == other.second.prefetched;
-  };
-  return stored.client_status != own.client_status || stored.unhealthy_checks != own.unhealthy_checks ||
-         stored.tasks_stopping != own.tasks_stopping ||
-         (stored.deployment_id == own.deployment_id && has_health(own) && !has_health(stored)) ||
-         !std::ranges::equal(stored.task_states, own.task_states, is_same_run);
 }
 
 }  // namespace
@@ -135,7 +121,7 @@ void Allocations::put(Turn& turn, const model::Allocation& alloc) {
     if (alloc.alloc_modify_index == held->alloc().alloc_modify_index) return;
     // Report the status again if the servers have a different one. They may have lost earlier reports by being restored
     // from an older snapshot.
-    if (lacks_a_report(alloc, held->alloc())) turn.tell(AllocReportLost{alloc.id});
+    if (!has_current_report(alloc, *held)) turn.tell(AllocReportLost{alloc.id});
     held->update(turn, alloc);
   } else if (!is_closed_) {
     add(alloc.id, std::make_unique<AllocRunner>(turn, facilities_, alloc, nullptr));

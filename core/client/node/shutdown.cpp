@@ -30,6 +30,12 @@ void Shutdown::on(Turn& turn, const ShutdownRequested&) {
   allocs_.close(turn);
 }
 
+// A snapshot restore may have discarded the drain. If an operator has cancelled it, the servers ignore the request.
+void Shutdown::on(Turn& turn, const HeartbeatAnswered&) {
+  const auto* const draining = base::get_if<Draining>(&state_);
+  if (draining != nullptr && heartbeat_.is_eligible() && registration_.is_registered()) ask(turn, draining->limit);
+}
+
 void Shutdown::ask(Turn& turn, Instant limit) {
   if (!registration_.is_registered()) return finish(turn);
   state_ = Asking{limit};

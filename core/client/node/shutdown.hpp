@@ -28,9 +28,10 @@ class Shutdown {
         consul_(consul),
         call_(calls, link) {}
 
-  using Hooks = parts::Hooks<parts::Timer, LeaveRequested, ShutdownRequested>;
+  using Hooks = parts::Hooks<parts::Timer, LeaveRequested, ShutdownRequested, HeartbeatAnswered>;
   void on(Turn& turn, const LeaveRequested&);
   void on(Turn& turn, const ShutdownRequested&);
+  void on(Turn& turn, const HeartbeatAnswered&);
   void wake(Turn& turn);
   Instant deadline() const;
 

@@ -1,7 +1,7 @@
 #include "core/client/servers/alloc_reports.hpp"
 
+#include "core/client/servers/alloc_report.hpp"
 #include "core/client/servers/stranded.hpp"
-#include "core/client/services/offers.hpp"
 #include "core/describe/hash.hpp"
 
 namespace core::client {
@@ -11,28 +11,6 @@ constexpr Duration report_delay_for_batching = 200ms;
 constexpr Duration update_retry = 5s;
 constexpr Duration report_timeout = 30s;
 constexpr std::size_t allocs_an_update = 256;
-
-// The report omits fields that the servers already have.
-model::Allocation report_of(const AllocRunner& runner) {
-  const model::Allocation& alloc = runner.alloc();
-  model::Allocation out;
-  out.id = alloc.id;
-  out.namespace_ = alloc.namespace_;
-  out.eval_id = alloc.eval_id;
-  out.node_id = alloc.node_id;
-  out.job_id = alloc.job_id;
-  out.task_group = alloc.task_group;
-  out.client_status = alloc.client_status;
-  out.client_description = alloc.client_description;
-  out.task_states = alloc.task_states;
-  out.services = service_instances_of(runner);
-  out.network_status = alloc.network_status;
-  out.unhealthy_checks = alloc.unhealthy_checks;
-  out.tasks_stopping = alloc.tasks_stopping;
-  if (const auto& known = alloc.deployment_status; known && known->healthy)
-    out.deployment_status = model::AllocDeploymentStatus{.healthy = known->healthy, .timestamp = known->timestamp};
-  return out;
-}
 
 }  // namespace
 
@@ -106,7 +84,8 @@ void AllocReports::wake(Turn& turn) {
     }
     if (runner != nullptr && !allocs_.is_being_removed(*id)) {
       model::Allocation report = report_of(*runner);
-      const std::uint64_t hash = describe::hash_of(report) + (stranded ? 1 : 0);
+      // If the servers send the allocation again and still do not move it, a restore may have undone the request.
+      const std::uint64_t hash = describe::hash_of(report) + (stranded ? runner->alloc().alloc_modify_index : 0);
       if (const auto known = acknowledged_.find(*id); known == acknowledged_.end() || known->second != hash) {
         sent[*id] = hash;
         if (stranded) update.stranded.push_back(*id);

@@ -97,6 +97,14 @@ void CsiMounts::release(base::FunctionRef<bool(const std::string&)> has_ended) {
   }
 }
 
+void CsiMounts::confirm_claims(const std::string& alloc_id) {
+  for (auto one = mounts_.lower_bound({alloc_id, ""}); one != mounts_.end() && one->first.first == alloc_id; ++one) {
+    Mount& mount = one->second;
+    mount.is_claim_unconfirmed = true;
+    if (!mount.retry_at) mount.retry_at = at_once;
+  }
+}
+
 void CsiMounts::advance(Turn& turn, const CsiPlugins& plugins) {
   for (auto& [key, mount] : mounts_)
     if (mount.is_released && mount.phase < Phase::unpublish && !mount.has_work)
@@ -106,11 +114,10 @@ void CsiMounts::advance(Turn& turn, const CsiPlugins& plugins) {
   for (auto& [key, mount] : mounts_) {
     if (mount.retry_at && *mount.retry_at <= turn.now.instant) mount.retry_at.reset();
     const bool rests = mount.phase == Phase::restored || mount.phase == Phase::mounted || mount.phase == Phase::failed;
-    if (rests || mount.has_work || calls_.is_open(mount.claim) || mount.retry_at || mount.record > records_.saved)
-      continue;
-    if (mount.phase == Phase::claim)
+    if (mount.has_work || calls_.is_open(mount.claim) || mount.retry_at || mount.record > records_.saved) continue;
+    if (mount.phase == Phase::claim || (rests && mount.phase != Phase::failed && mount.is_claim_unconfirmed))
       ask_for_claim(turn, mount);
-    else if (!any_other(mount, [](const Mount& other) { return other.has_work; }))
+    else if (!rests && !any_other(mount, [](const Mount& other) { return other.has_work; }))
       start_work(turn, mount, plugins.find(mount.stored.plugin_id, CsiPlugins::Service::node));
   }
 }
@@ -189,9 +196,17 @@ world::RunProgram CsiMounts::program_of(const Mount& mount, const RunningPlugin&
 }
 
 void CsiMounts::claim_answered(Turn& turn, Mount& mount, const wire::rpc::Body& body) {
-  check(mount.phase == Phase::claim, "the claim call completes only in the claim phase");
+  check(mount.phase == Phase::claim || mount.is_claim_unconfirmed, "only a missing or unconfirmed claim is requested");
   const auto* const granted = base::get_if<wire::rpc::CsiClaimGranted>(&body);
-  if (granted == nullptr || granted->volume == nullptr || !granted->volume->claims.contains(mount.stored.alloc_id)) {
+  const bool is_granted =
+      granted != nullptr && granted->volume != nullptr && granted->volume->claims.contains(mount.stored.alloc_id);
+  if (is_granted) mount.is_claim_unconfirmed = false;
+  // The mount itself works, so a failure to confirm its claim is no problem of its tasks.
+  if (mount.phase != Phase::claim) {
+    if (!is_granted) mount.retry_at = turn.now.instant + longest_claim_wait;
+    return;
+  }
+  if (!is_granted) {
     const auto* const failure = base::get_if<wire::rpc::Failure>(&body);
     return note_failure(turn, mount, failure != nullptr ? failure->message : "rpc error: unexpected response");
   }

@@ -40,6 +40,8 @@ class CsiMounts {
   Status want(const model::Allocation& alloc, const std::string& volume_id, const model::VolumeRequest& request);
   /// Unmounts the volumes of allocations whose tasks have all ended.
   void release(base::FunctionRef<bool(const std::string& alloc_id)> has_ended);
+  /// Asks again for the claims of the allocation's mounted volumes, which a snapshot restore may have discarded.
+  void confirm_claims(const std::string& alloc_id);
   /// Starts the work that is due.
   void advance(Turn& turn, const CsiPlugins& plugins);
   Instant deadline() const;
@@ -79,6 +81,7 @@ class CsiMounts {
     bool has_work = false;                           // a helper program is running
     bool is_for_stopped = false;                     // only a poststop task still needs it
     bool is_released = false;                        // its allocation has ended
+    bool is_claim_unconfirmed = false;               // the servers may have lost the claim
     std::optional<Instant> retry_at;
     std::int32_t failures = 0;  // failures in the current phase
     std::string problem;

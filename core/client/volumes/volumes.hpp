@@ -16,10 +16,11 @@ class Volumes {
  public:
   Volumes(const Config& config, Calls& calls, const Store& store, LocalNode& node, const ServerLink& link);
 
-  using Hooks = parts::Hooks<parts::Timer, ClientStarted, VolumeCalled, LookAtHostAgain>;
+  using Hooks = parts::Hooks<parts::Timer, ClientStarted, VolumeCalled, LookAtHostAgain, AllocReportLost>;
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const VolumeCalled& called);
   void on(Turn& turn, const LookAtHostAgain&);
+  void on(Turn&, const AllocReportLost& lost) { mounts_.confirm_claims(lost.alloc_id); }
   void wake(Turn& turn);
   Instant deadline() const;
 

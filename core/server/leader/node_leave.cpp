@@ -1,5 +1,6 @@
 #include "core/server/leader/node_leave.hpp"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -59,6 +60,9 @@ std::vector<state::Command> commands_to_leave(const state::State& state, const m
   std::vector<state::Command> out;
   const model::NodeEvent* const earlier = open_leave(node);
   if (knows_drains && earlier != nullptr && leave_detail(*earlier, life_detail) == life) return out;
+  // The agent asks again while its node is eligible, which must not override an operator who has made it so.
+  const auto is_this_leave = [&](const model::NodeEvent& event) { return leave_detail(event, life_detail) == life; };
+  if (knows_drains && leave.life != 0 && std::ranges::any_of(node.events, is_this_leave)) return out;
   model::NodeEvent event{
       leaving_message, "Drain", {{life_detail, life}, {before_detail, standing_before_leave(node)}}, now.wall, 0};
   if (knows_drains) {

@@ -343,6 +343,7 @@ void Rig::answer_watch() {
 rpc::Body Rig::reply_to(const rpc::Body& body) {
   rpc::NodeHeard heard{ttl_, {"10.0.0.1:4647", "10.0.0.2:4647"}, index_, true};
   heard.stores_health = stores_health_;
+  heard.ineligible = is_draining_;
   if (const auto* registered = core::base::get_if<rpc::NodeRegister>(&body)) {
     node_known_ = true;
     node_id_ = registered->node->id;
@@ -382,6 +383,7 @@ rpc::Body Rig::reply_to(const rpc::Body& body) {
   if (core::base::holds_alternative<rpc::ApiForward>(body) && !api_body_.empty())
     return rpc::ApiReply{.status = api_status_, .body = {api_body_}};
   if (const auto* leave = core::base::get_if<rpc::NodeLeave>(&body)) {
+    is_draining_ = true;
     for (auto& [id, alloc] : server_allocs_)
       if (!alloc.server_terminal() && !(leave->ignore_system_jobs && alloc.job->type == "system")) stop(id);
   }

@@ -146,6 +146,7 @@ class Rig {
   std::map<std::string, core::model::Allocation> server_allocs_;
   std::vector<std::string> waiting_;
   std::string node_id_;  // as registered
+  bool is_draining_ = false;
   std::uint64_t index_ = 10;
   std::int64_t next_pid_ = 100;
 };

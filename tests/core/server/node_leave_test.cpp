@@ -43,6 +43,13 @@ TEST_F(NodeLeave, DrainsAsTheClientAsksAndOnlyOnce) {
   EXPECT_TRUE(node()->drain_strategy->is_over(world.now));
 }
 
+TEST_F(NodeLeave, IsNotRepeatedAfterAnOperatorHasCancelledItsDrain) {
+  leave(1, 5min);
+  drain(std::nullopt, "Node drain disabled");
+  EXPECT_EQ(leave(1, 5min), 0U);
+  EXPECT_EQ(leave(2, 5min), 1U);
+}
+
 TEST_F(NodeLeave, IsUndoneByTheNextLifeOfTheAgentOnly) {
   leave(1);
   drain(std::nullopt, "Node drain complete");
