@@ -1,7 +1,6 @@
 #include "core/scheduler/batch_work.hpp"
 
-#include <algorithm>
-
+#include "core/model/killed_tasks.hpp"
 #include "core/model/run_result.hpp"
 #include "core/scheduler/disconnect.hpp"
 #include "core/scheduler/job_diff.hpp"
@@ -30,17 +29,8 @@ bool is_operators_drain(const model::Node& node) {
 
 }  // namespace
 
-// Ignores sidecars and non-leader tasks, because they are also killed when the allocation completes normally.
 bool was_killed(const model::Allocation& alloc, const model::TaskGroup& group) {
-  const bool has_leader = std::ranges::any_of(group.tasks, &model::Task::leader);
-  return std::ranges::any_of(group.tasks, [&](const model::Task& task) {
-    if (has_leader ? !task.leader : task.lifecycle.has_value()) return false;
-    const auto state = alloc.task_states.find(task.name);
-    return state != alloc.task_states.end() &&
-           std::ranges::any_of(
-               model::CompactList<model::TaskEvent>(state->second.events).write(),  // unpacks only a copy
-               [](const auto& event) { return event.type == "Killing"; });
-  });
+  return model::has_killed_main_task(alloc, group);
 }
 
 bool ends_batch_work(const model::Node& node, WallTime now) {

@@ -7,6 +7,7 @@
 
 #include "core/client/alloc/lifecycle.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/killed_tasks.hpp"
 
 namespace core::client {
 namespace {
@@ -20,12 +21,20 @@ const model::MigrateStrategy default_migration{
 // True for a lifecycle task that is expected to run to completion.
 bool runs_to_completion(const model::Task& task) { return task.lifecycle && !task.lifecycle->sidecar; }
 
+// The servers' copy does not always tell, because a snapshot restore undoes their order to stop.
+bool was_stopped_without_failure(const model::Allocation& alloc, const model::TaskGroup& group) {
+  return alloc.client_status != model::ClientStatus::failed &&
+         std::ranges::none_of(alloc.task_states, [](const auto& task) { return task.second.failed; }) &&
+         model::has_killed_main_task(alloc, group);
+}
+
 }  // namespace
 
 std::optional<Health::Rules> Health::rules_of(const model::Allocation& alloc) {
   const model::TaskGroup* const group = alloc.job ? alloc.job->find_group(alloc.task_group) : nullptr;
   if (group == nullptr || (!alloc.job->is_service() && !alloc.job->is_system())) return std::nullopt;
   if (alloc.server_terminal() || (alloc.deployment_status && alloc.deployment_status->healthy)) return std::nullopt;
+  if (was_stopped_without_failure(alloc, *group)) return std::nullopt;
   if (alloc.deployment_id.empty()) {
     const model::MigrateStrategy& migrate = group->migrate ? *group->migrate : default_migration;
     return Rules{migrate.min_healthy_time, migrate.healthy_deadline, migrate.health_check == "checks", ""};

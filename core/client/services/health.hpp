@@ -2,7 +2,7 @@
 //
 // An allocation is healthy once its tasks have run and, if required, its checks have passed continuously for
 // `min_healthy_time`. It is unhealthy if a task fails, a long-running task exits, or `healthy_deadline` passes. The
-// result is final.
+// result is final. An allocation that is stopped before then gets no result.
 #pragma once
 
 #include <algorithm>

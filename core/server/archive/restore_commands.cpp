@@ -9,6 +9,17 @@
 #include "core/wire/protobuf/protobuf.hpp"
 
 namespace core::server {
+namespace {
+
+// The time since the snapshot was saved is no time without progress, because the restore discards that progress.
+state::Ref<model::Deployment> with_new_progress_deadlines(const model::Deployment& saved, WallTime now) {
+  auto out = std::make_shared<model::Deployment>(saved);
+  for (auto& [name, group] : out->task_groups)
+    if (group.progress_deadline > Duration{}) group.require_progress_by = now + group.progress_deadline;
+  return out;
+}
+
+}  // namespace
 
 std::expected<void, std::string> RestoreCommands::open(const PackedBytes& packed) {
   // A small restore needs no new feature level, so it does not prevent a downgrade.
@@ -58,6 +69,8 @@ void RestoreCommands::add(state::SnapshotEntry entry, std::size_t bytes) {
     row->events = std::make_shared<const model::JobScalingEvents>(shortened(*row->events));
     bytes = state::max_row_bytes;
   }
+  if (auto* row = base::get_if<state::DeploymentRecord>(&entry.record); row != nullptr && row->deployment->active())
+    row->deployment = with_new_progress_deadlines(*row->deployment, options_.now);
   // A compressed snapshot leaves out repeated resources, but the log holds them.
   if (base::holds_alternative<state::AllocRecord>(entry.record)) bytes = wire::protobuf::encode(entry).size();
   if (held_bytes_ > 0 && held_bytes_ + bytes > options_.part_bytes) close_part();
