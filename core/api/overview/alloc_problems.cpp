@@ -109,6 +109,26 @@ TaskCause unhealthy_cause(const model::Allocation& alloc) {
   return out;
 }
 
+std::optional<TaskCause> undecided_cause(const model::Allocation& alloc, const model::Deployment& deployment) {
+  // A client that is lost may have been unable to report the health.
+  const bool is_known = alloc.client_status == model::ClientStatus::running ||  //
+                        alloc.client_status == model::ClientStatus::complete;
+  if (!is_known || alloc.health().has_value() || !waited_for_checks(alloc)) return std::nullopt;
+  const model::TaskGroup& group = *alloc.job->find_group(alloc.task_group);
+  WallTime stopped{deployment.modify_time};
+  for (const auto& [name, task] : alloc.task_states)
+    for (const model::TaskEvent& event : events_of(task))
+      if (event.type == "Killing")
+        stopped = std::min(stopped, WallTime{event.time} + -group.shutdown_delay.value_or(Duration{}));
+  const WallTime started = std::max(last_start(alloc), WallTime{deployment.create_time});
+  if (stopped < started + group.update->min_healthy_time + health_report_grace) return std::nullopt;
+  TaskCause out{"unhealthy",       "Not healthy",     "", "Its tasks ran, but their checks did not pass in time.",
+                alloc.modify_time, check_facts(alloc)};
+  if (alloc.client_status == model::ClientStatus::running && out.facts.check.empty()) return std::nullopt;
+  out.facts.reason = "check";
+  return out;
+}
+
 Problem AllocJudge::unreachable(const model::Allocation& alloc) const {
   const Outage* const outage = cluster_.outage_of(alloc.node_id);
   return alloc_problem(alloc, {"node-unreachable",

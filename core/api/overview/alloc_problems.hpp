@@ -37,4 +37,8 @@ class AllocJudge {
 /// Explains why a deployment did not accept the allocation, if no task has failed.
 TaskCause unhealthy_cause(const model::Allocation& alloc);
 
+/// For an allocation of a failed deployment that got no health status, for example because a drain stopped it first:
+/// returns its checks as the cause, if its tasks ran long enough to be healthy.
+std::optional<TaskCause> undecided_cause(const model::Allocation& alloc, const model::Deployment& deployment);
+
 }  // namespace core::api

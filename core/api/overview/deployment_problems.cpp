@@ -40,16 +40,20 @@ std::optional<std::uint64_t> restored_version(const Call& call, const model::Job
   return state::spec_changed(*stable, std::move(copy)) ? std::nullopt : std::optional(stable->version);
 }
 
-/// Describes the allocations that failed in the deployment.
-std::optional<Problem> failed_allocs(const Call& call, const model::Deployment& deployment) {
+std::optional<TaskCause> failure_cause_in(const model::Allocation& alloc, const model::Deployment&) {
+  if (auto cause = past_task_cause(alloc)) return cause;
+  return alloc.health() == false ? std::optional(unhealthy_cause(alloc)) : std::nullopt;
+}
+
+/// Describes the deployment's allocations for which `cause_of` finds a cause.
+std::optional<Problem> failed_allocs(const Call& call, const model::Deployment& deployment,
+                                     decltype(failure_cause_in)& cause_of) {
   std::optional<Problem> out;
   std::vector<std::string> ids;
   std::int64_t count = 0;
   call.state().allocs_of_job(deployment.namespace_, deployment.job_id, [&](const state::Ref<model::Allocation>& alloc) {
     if (alloc->deployment_id != deployment.id || alloc->job == nullptr) return spend_on_row(call.budget);
-    auto cause = past_task_cause(*alloc);
-    if (!cause && alloc->deployment_status && alloc->deployment_status->healthy == false)
-      cause = unhealthy_cause(*alloc);
+    auto cause = cause_of(*alloc, deployment);
     if (!cause) return spend_on_row(call.budget);
     ++count;
     if (ids.size() < max_reverted_allocs_named) ids.push_back(alloc->id);
@@ -106,8 +110,9 @@ std::optional<Problem> revert_problem(const Call& call, const model::Job& job) {
   const auto restored = failed != nullptr ? restored_version(call, job, failed->job_version) : std::nullopt;
   if (!restored) return std::nullopt;
   const Problem revert = job_problem(job, "reverted", "Update was reverted", "", job.submit_time);
-  Problem out = failed_allocs(call, *failed).value_or(revert);
+  Problem out = failed_allocs(call, *failed, failure_cause_in).value_or(revert);
   if (out.cause.empty()) out.cause = failed_placement(call, *failed);
+  if (out.cause.empty()) out = failed_allocs(call, *failed, undecided_cause).value_or(revert);
   if (out.cause.empty()) out.cause = failed->status_description + ".";
   out.cause = fmt::format("Version {} failed, and the job was reverted to version {}. {}", failed->job_version,
                           *restored, out.cause);
