@@ -7,10 +7,12 @@
 
 #include "core/describe/compare.hpp"
 #include "core/model/device_use.hpp"
+#include "core/model/stop_reason.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/scheduler/capacity.hpp"
 #include "core/scheduler/holdings.hpp"
 #include "core/scheduler/plan_checks.hpp"
+#include "core/scheduler/progress.hpp"
 #include "core/state/shortlists.hpp"
 
 namespace core::scheduler {
@@ -163,6 +165,11 @@ bool closes_handover(const state::State& state, const model::Allocation& stopped
          (next != nullptr && model::is_taking_over(*next, stopped));
 }
 
+/// The plan's new canaries rely on this stop to stay within their number.
+bool discards_canary(const model::AllocStop& stop, const model::Allocation& stopped) {
+  return has_canary_mark(stopped) && model::stop_reason(stop.desired_description) == model::StopReason::surplus;
+}
+
 /// Why the node refuses its part; empty when it does not.
 std::string refusal(const state::State& state, std::string_view node_id, const Part& part) {
   if (part.placements.empty()) return {};  // stops always fit
@@ -196,7 +203,8 @@ class StopRule {
   bool passes(const state::State& state, const model::AllocStop& stop, const model::Allocation& stored) const {
     const auto replaced = is_replaced_.find(stop.alloc_id);
     const bool is_node_refused = refused_.contains(stop.node_id);
-    if (replaced == is_replaced_.end()) return !is_node_refused || closes_handover(state, stored);
+    if (replaced == is_replaced_.end())
+      return !is_node_refused || closes_handover(state, stored) || discards_canary(stop, stored);
     if (replaced->second) return true;  // or else both would run
     // It goes on until the next plan has another place for it, unless it is lost or another placement has its room.
     if (is_node_refused || stored.client_terminal()) return false;

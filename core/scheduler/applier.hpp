@@ -17,7 +17,7 @@ struct Rejection {
 };
 
 /// What of the plan may be committed on `state`, which must hold every plan committed before. A node that
-/// refuses loses its whole part, stops included; a plan with all_at_once is then refused as a whole.
+/// refuses loses its whole part, except stops that the rest relies on; a plan with all_at_once is refused as a whole.
 /// So is an update that its roster no longer grants; no node is named then.
 /// alloc_index is left 0, for the one who commits. `rejections`, if given, hears the reasons.
 model::PlanResult evaluate_plan(const state::State& state, const model::Plan& plan,

@@ -119,7 +119,9 @@ Roster::Standing Roster::standing_of(const model::Allocation& alloc) const {
   } else if (alloc.desired_transition.has_restart_turn()) {
     return Standing::failing;
   }
-  const bool leaves = alloc.is_migrating() || (purpose_ != Purpose::lower_count && awaits_stop(state_, alloc));
+  // If the roster lacks the replacement, the caller is cancelling the handover.
+  const bool leaves = alloc.is_migrating() || (purpose_ != Purpose::lower_count && awaits_stop(state_, alloc) &&
+                                               instances_.contains(alloc.next_allocation));
   return leaves ? Standing::leaving : Standing::serving;
 }
 
