@@ -55,6 +55,13 @@ void Inbox::take(Turn& turn, Transport::Asked& asked) {
     return rpc_.reply(turn, asked.connection, asked.call,
                       wire::rpc::Failure{"Server only endpoint", wire::rpc::FailureCode::unavailable});
   node_paths_.heard(asked.connection, asked.body, turn.now.wall);
+  // An earlier client then starts over with a list of its allocations, which presents its credential.
+  if (auto* const wanted = base::get_if<wire::rpc::AllocsWanted>(&asked.body);
+      wanted != nullptr && wanted->node_id.empty() && !rpc_.connections().may_be_server(asked.connection) &&
+      !node_paths_.add_credential(asked.connection, *wanted))
+    return rpc_.reply(turn, asked.connection, asked.call,
+                      wire::rpc::Failure{"rpc error: no node has authenticated on this connection",
+                                         wire::rpc::FailureCode::unavailable});
   server_.feed(turn, server::Asked{asked.connection, asked.call, std::move(asked.body)});
 }
 

@@ -52,6 +52,14 @@ void NodePaths::lost(ConnectionId connection) {
   if (paths->second.empty()) by_node_.erase(paths);
 }
 
+bool NodePaths::add_credential(ConnectionId connection, wire::rpc::AllocsWanted& call) const {
+  const auto found = claims_.find(connection);
+  if (found == claims_.end() || found->second.node_id.empty() || found->second.shown.empty()) return false;
+  call.node_id = found->second.node_id;
+  call.secret_id = found->second.shown;
+  return true;
+}
+
 bool NodePaths::is_proved(Claim& claim, WallTime now) {
   const auto node = server_->state().node(claim.node_id);
   if (node == nullptr || claim.shown.empty()) return false;

@@ -21,6 +21,9 @@ class NodePaths {
   /// Records the credential in a call received on the connection.
   void heard(ConnectionId connection, const wire::rpc::Body& call, WallTime now);
   void lost(ConnectionId connection);
+  /// Clients before 0.6.0 send no credential with this call. Adds the last one that the connection has presented, for
+  /// the server to check. Returns false if there is none.
+  bool add_credential(ConnectionId connection, wire::rpc::AllocsWanted& call) const;
 
   /// Returns the node's newest authenticated connection. Returns nullopt if this agent is not a server.
   std::optional<ConnectionId> find(const std::string& node_id, WallTime now);

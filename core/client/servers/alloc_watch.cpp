@@ -112,7 +112,7 @@ void AllocWatch::stop_ended(Turn& turn, const wire::rpc::NodeAllocs& list) {
 // Requests the next batch, or the next list if no batch is left.
 void AllocWatch::pull(Turn& turn) {
   Pulling& pulling = *pulling_;
-  wire::rpc::AllocsWanted wanted;
+  wire::rpc::AllocsWanted wanted{.node_id = link_.node_id(), .secret_id = link_.credential()};
   for (std::vector<std::string>* const from : {&pulling.changed, &pulling.missing})
     for (; !from->empty() && wanted.ids.size() < batch_; from->pop_back())
       wanted.ids.push_back(std::move(from->back()));

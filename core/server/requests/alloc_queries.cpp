@@ -56,12 +56,20 @@ void AllocQueries::serve(Turn& turn, const Asked& asked, const wire::rpc::NodeAl
 
 void AllocQueries::serve(Turn& turn, const Asked& asked, const wire::rpc::AllocsWanted& body) {
   wire::rpc::Allocs out;
+  const auto node = state().node(body.node_id);
+  if (node != nullptr)
+    if (auto refused = credentials_.refusal(state(), *node, body.secret_id, turn.now.wall))
+      return turn.reply(asked, std::move(*refused));
+  // Only a server of an earlier release may name no node. Nobody can prove to be a node that is not registered.
+  const auto may_read = [&](const model::Allocation& alloc) {
+    return body.node_id.empty() || (node != nullptr && alloc.node_id == node->id);
+  };
   // Each allocation includes its whole job. Reject a response that would exceed the frame size before encoding it.
   std::map<std::pair<std::string, std::uint64_t>, std::size_t> job_bytes;
   std::size_t bytes = 0;
   for (const std::string& id : body.ids) {
     const auto alloc = state().alloc(id);
-    if (alloc == nullptr) continue;
+    if (alloc == nullptr || !may_read(*alloc)) continue;
     if (alloc->job != nullptr && body.ids.size() > few_allocs) {
       const auto [job, is_new] = job_bytes.try_emplace({alloc->job->id, alloc->job->job_modify_index});
       if (is_new) job->second = wire::protobuf::encode(*alloc->job).size();

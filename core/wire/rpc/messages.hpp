@@ -128,9 +128,12 @@ struct NodeAllocs {
   std::vector<std::string> ended{};       // only in a client's first list: those that the state knows to have ended
 };
 /// Answered by Allocs. `min_index`: answer from a state at least this new.
+/// The answer has only allocations of `node_id`. Releases before 0.6.0 name no node (NodePaths::add_credential).
 struct AllocsWanted {
   std::vector<std::string> ids;
   std::uint64_t min_index = 0;
+  std::string node_id{};
+  std::string secret_id{};
 };
 struct Allocs {
   std::vector<model::Allocation> allocs;
@@ -265,7 +268,7 @@ BOOST_DESCRIBE_STRUCT(NodeLeave, (), (node_id, secret_id, life, deadline, ignore
 BOOST_DESCRIBE_STRUCT(NodeAllocsWanted, (), (node_id, secret_id, min_index, max_wait, listed, takes_changes, kept_jobs))
 BOOST_DESCRIBE_STRUCT(NodeAllocs, (),
                       (index, alloc_modify_indexes, state_index, waiting, unchanged, cluster_id, known_jobs, ended))
-BOOST_DESCRIBE_STRUCT(AllocsWanted, (), (ids, min_index))
+BOOST_DESCRIBE_STRUCT(AllocsWanted, (), (ids, min_index, node_id, secret_id))
 BOOST_DESCRIBE_STRUCT(Allocs, (), (allocs))
 BOOST_DESCRIBE_STRUCT(AllocsUpdate, (), (node_id, secret_id, allocs, life, number, stranded, node_hash))
 BOOST_DESCRIBE_STRUCT(Done, (), (index, stores_health))

@@ -134,7 +134,7 @@ void LightAllocs::end_watch(core::Instant now, Out& out) {
 
 void LightAllocs::pull(core::Instant now, Out& out) {
   if (to_pull_.empty()) return end_watch(now, out);
-  rpc::AllocsWanted wanted{.min_index = empty_list_.index};
+  rpc::AllocsWanted wanted{.min_index = empty_list_.index, .node_id = wanted_.node_id, .secret_id = wanted_.secret_id};
   for (; !to_pull_.empty() && wanted.ids.size() < allocs_in_a_pull; to_pull_.pop_back())
     wanted.ids.push_back(std::move(to_pull_.back()));
   pull_ = send(std::move(wanted), out);
