@@ -18,6 +18,10 @@ timeline:
   - {at: 120s..130s, crash: 2 random clients, for: 1s..3s}
   - {at: 112s, trouble: dns, fails: 50%, for: 30s}
   - {at: 119s, trouble: namespaces, fails: 50%, for: 20s}
+  - {at: 119s, trouble: dns_port, fails: 100%, for: 20s}
   - {at: 230s, operator: job scale -detach dns bridge 1}
 until: 255s
-require: [a DNS answer named an instance, a DNS query was answered while the servers were away]
+require:
+  - a DNS answer named an instance
+  - a DNS query was answered while the servers were away
+  - a client reported that its DNS port is taken

@@ -274,6 +274,7 @@ std::expected<std::unique_ptr<Loop>, std::string> open_loop(const Plan& plan, co
   if (!tls) return std::unexpected(std::move(tls.error()));
   settings.tls = std::move(*tls);
   settings.service = plan.service;
+  settings.dns_folder = folders.state / "dns-handover";
   const auto opened = std::make_shared<Loop*>(nullptr);  // signals come once it runs
   settings.reload = [&plan, opened] { return reread_config(plan.flags, plan, **opened); };
   auto loop = Loop::open(std::move(settings));

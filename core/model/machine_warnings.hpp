@@ -21,4 +21,7 @@ inline constexpr const char* backup_overdue = "backup_overdue";
 
 inline constexpr std::array all{certificate_ends, ca_ends, disk_low, keys_locked, backup_overdue};
 
+/// Why a client's DNS server cannot listen. The client finds this itself, so it is not one of `all`.
+inline constexpr const char* dns_down = "dns_down";
+
 }  // namespace core::model::machine_warning

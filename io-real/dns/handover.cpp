@@ -1,5 +1,7 @@
 #include "io-real/dns/handover.hpp"
 
+#include <fcntl.h>
+#include <netinet/in.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -9,6 +11,9 @@
 #include <cstring>
 
 #include "core/base/check.hpp"
+#include "io-real/host/plugins/plugin_socket.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/net/endpoint.hpp"
 
 namespace io_real::dns {
 namespace {
@@ -31,17 +36,51 @@ struct Envelope {
   msghdr header{};
 };
 
-bool use_name(decltype(&::connect) call, const host::Fd& socket, const std::string& name) {
+// A path that starts with a zero byte is abstract.
+bool use_path(decltype(&::connect) call, const host::Fd& socket, const std::string& path) {
   sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
-  const std::size_t size = name.copy(address.sun_path + 1, sizeof address.sun_path - 1);
+  if (path.size() >= sizeof address.sun_path) return errno = ENAMETOOLONG, false;
   return call(socket.get(), reinterpret_cast<sockaddr*>(&address),
-              static_cast<socklen_t>(sizeof(sa_family_t) + 1 + size)) == 0;
+              static_cast<socklen_t>(sizeof(sa_family_t) + path.copy(address.sun_path, path.size()))) == 0;
+}
+
+// The whole path of a file may be too long for a socket address, so it is reached through its open folder.
+host::Fd folder_of(const std::filesystem::path& path) {
+  return host::Fd(::open(path.parent_path().c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+}
+std::string short_path(const host::Fd& folder, const std::filesystem::path& path) {
+  return host::link_to(folder) + '/' + path.filename().string();
+}
+
+std::string handover_name(const core::world::ListenDns& listener, char separator) {
+  struct stat network{};
+  ::stat(listener.network_namespace.c_str(), &network);
+  return listener.address.text() + separator + std::to_string(network.st_ino) + separator + listener.alloc_id;
+}
+
+bool is_bound_to(const host::Fd& socket, int protocol, const core::Address& address) {
+  int actual = 0;
+  socklen_t size = sizeof actual;
+  if (::getsockopt(socket.get(), SOL_SOCKET, SO_PROTOCOL, &actual, &size) != 0 || actual != protocol) return false;
+  boost::asio::ip::udp::endpoint bound;
+  size = static_cast<socklen_t>(bound.capacity());
+  return ::getsockname(socket.get(), bound.data(), &size) == 0 && bound == net::udp_endpoint(address);
 }
 
 bool is_own_user(const host::Fd& connection) {
   ucred peer{};
   socklen_t size = sizeof peer;
   return ::getsockopt(connection.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 && peer.uid == ::geteuid();
+}
+
+std::vector<host::Fd> ask_standby(const std::string& path) {
+  const host::Fd socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0));
+  for (const int option : {SO_SNDTIMEO, SO_RCVTIMEO})
+    ::setsockopt(socket.get(), SOL_SOCKET, option, &take_over_timeout, sizeof take_over_timeout);
+  if (!use_path(&::connect, socket, path) || !is_own_user(socket)) return {};
+  auto parcel = receive_parcel(socket.get());
+  if (!parcel || parcel->files.size() != sockets_of_listener) return {};
+  return std::move(parcel->files);
 }
 
 }  // namespace
@@ -74,28 +113,34 @@ std::optional<Parcel> receive_parcel(int socket) {
   return parcel;
 }
 
-std::string handover_name(const core::world::ListenDns& listener) {
-  struct stat network{};
-  ::stat(listener.network_namespace.c_str(), &network);
-  return "nomad-dns/" + listener.address.text() + '/' + std::to_string(network.st_ino) + '/' + listener.alloc_id;
+std::filesystem::path handover_path(const std::filesystem::path& folder, const core::world::ListenDns& listener) {
+  return folder / handover_name(listener, '_');
 }
 
-host::Fd open_handover(const core::world::ListenDns& listener) {
-  host::Fd socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
-  if (!use_name(&::bind, socket, handover_name(listener)))
-    use_name(&::bind, socket, handover_name(listener) + '/' + std::to_string(::getpid()));
-  if (::listen(socket.get(), SOMAXCONN) != 0) socket.reset();
-  return socket;
+std::expected<host::Fd, std::string> open_handover(const std::filesystem::path& path) {
+  if (std::string error = host::make_socket_folder(path.parent_path()); !error.empty())
+    return std::unexpected(std::move(error));
+  ::unlink(path.c_str());
+  const host::Fd folder = folder_of(path);
+  host::Fd socket(folder ? ::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0) : -1);
+  if (socket && use_path(&::bind, socket, short_path(folder, path)) && ::listen(socket.get(), SOMAXCONN) == 0)
+    return socket;
+  const int error = errno;
+  return std::unexpected(host::errno_text("listen unix " + path.string(), error));
 }
 
-std::vector<host::Fd> take_over(const core::world::ListenDns& listener) {
-  const host::Fd socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0));
-  for (const int option : {SO_SNDTIMEO, SO_RCVTIMEO})
-    ::setsockopt(socket.get(), SOL_SOCKET, option, &take_over_timeout, sizeof take_over_timeout);
-  if (!use_name(&::connect, socket, handover_name(listener)) || !is_own_user(socket)) return {};
-  auto parcel = receive_parcel(socket.get());
-  if (!parcel || parcel->files.size() != sockets_of_listener) return {};
-  return std::move(parcel->files);
+std::vector<host::Fd> take_over(const std::filesystem::path& path) {
+  const host::Fd folder = folder_of(path);
+  return folder ? ask_standby(short_path(folder, path)) : std::vector<host::Fd>{};
+}
+
+std::vector<host::Fd> take_over_from_abstract(const core::world::ListenDns& listener) {
+  std::vector<host::Fd> sockets = ask_standby('\0' + ("nomad-dns/" + handover_name(listener, '/')));
+  if (sockets.empty() || !is_bound_to(sockets[0], IPPROTO_UDP, listener.address) ||
+      !is_bound_to(sockets[1], IPPROTO_TCP, listener.address))
+    return {};
+  sockets.pop_back();
+  return sockets;
 }
 
 bool hand_over(const std::vector<int>& sockets) {

@@ -1,9 +1,14 @@
 // Passes a listener's sockets between processes: from the agent to its standby, and from there to the next agent.
 //
-// A listener has a third socket for this, in the abstract namespace. A standby answers a connection from its own user
-// with one message that carries all three. The name and that message must stay the same in all releases.
+// A listener has a third socket for this, in a folder of the client's state directory that only the agent's user can
+// enter. A standby answers a connection with one message that carries all three. The name and that message must stay
+// the same in later releases.
+//
+// It must not be an abstract socket. Those have no permissions, and tasks in the host's network share their names.
 #pragma once
 
+#include <expected>
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
@@ -26,11 +31,14 @@ bool send_parcel(int socket, const std::string& text, const std::vector<int>& fi
 std::optional<Parcel> receive_parcel(int socket);
 
 /// The name changes when the listener's network namespace is removed or replaced.
-std::string handover_name(const core::world::ListenDns& listener);
-/// If the name is taken, the result is a socket under another name.
-host::Fd open_handover(const core::world::ListenDns& listener);
-/// Returns the sockets that a standby holds for the listener, or none.
-std::vector<host::Fd> take_over(const core::world::ListenDns& listener);
+std::filesystem::path handover_path(const std::filesystem::path& folder, const core::world::ListenDns& listener);
+/// Creates the folder if needed, and replaces what is at the path.
+std::expected<host::Fd, std::string> open_handover(const std::filesystem::path& path);
+/// Returns the three sockets that a standby holds for the path, or none.
+std::vector<host::Fd> take_over(const std::filesystem::path& path);
+/// Returns the UDP and TCP sockets that a standby of release 0.5.0 holds, or none. That one has an abstract socket, so
+/// a task can answer in its place: call this only if the port is in use. Sockets of another address are not accepted.
+std::vector<host::Fd> take_over_from_abstract(const core::world::ListenDns& listener);
 /// Returns true if an agent was waiting for the sockets and has got them.
 bool hand_over(const std::vector<int>& sockets);
 

@@ -51,12 +51,14 @@ void Sender::reply(std::string_view message) const {
     listener->send_datagram(address, message);
 }
 
-Listener::Listener(boost::asio::io_context& context, core::world::ListenDns wanted, Received received)
+Listener::Listener(boost::asio::io_context& context, core::world::ListenDns wanted,
+                   const std::filesystem::path& handover_folder, Received received)
     : wanted_(std::move(wanted)),
       received_(std::move(received)),
       udp_(context),
       tcp_(context),
       handover_(context),
+      handover_file_(handover_path(handover_folder, wanted_)),
       accept_pause_(context) {}
 
 std::string Listener::bind() {
@@ -79,16 +81,15 @@ std::string Listener::bind() {
 std::string Listener::open(std::vector<host::Fd> inherited) {
   const auto datagrams = net::udp_endpoint(wanted_.address);
   boost::system::error_code error;
-  if (inherited.size() == sockets_of_listener) {
+  if (!inherited.empty()) {
     udp_.assign(datagrams.protocol(), inherited[0].release(), error);
     if (!error) udp_.non_blocking(true, error);
     if (!error) tcp_.assign(net::tcp_endpoint(wanted_.address).protocol(), inherited[1].release(), error);
-    if (!error) handover_.assign(inherited[2].release(), error);
+    if (!error && inherited.size() == sockets_of_listener) handover_.assign(inherited[2].release(), error);
   } else {
     std::string failure =
         wanted_.alloc_id.empty() ? bind() : in_namespace(wanted_.network_namespace, [this] { return bind(); });
     if (!failure.empty()) return failure;
-    handover_.assign(open_handover(wanted_).release(), error);
   }
   if (error) return net::listen_error("udp", wanted_.address, "open", error.value());
   // For a secondary address, the kernel sends from the interface's primary one.
@@ -98,6 +99,22 @@ std::string Listener::open(std::vector<host::Fd> inherited) {
   receive();
   accept();
   return "";
+}
+
+std::string Listener::prepare_handover() {
+  if (handover_.is_open()) return "";
+  auto socket = open_handover(handover_file_);
+  if (!socket) return socket.error();
+  boost::system::error_code error;
+  handover_.assign(socket->get(), error);
+  if (error) return error.message();
+  socket->release();
+  return "";
+}
+
+bool Listener::is_abandoned() const {
+  return handover_file_ != handover_path(handover_file_.parent_path(), wanted_) ||
+         (::access(handover_file_.c_str(), F_OK) != 0 && errno == ENOENT);
 }
 
 void Listener::offer() {

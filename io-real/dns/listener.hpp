@@ -33,16 +33,21 @@ class Listener : public std::enable_shared_from_this<Listener> {
  public:
   using Received = std::function<void(Sender, std::string_view message)>;
 
-  Listener(boost::asio::io_context& context, core::world::ListenDns wanted, Received received);
-  /// Starts to listen. `inherited` are its sockets from another process (handover.hpp), or none. Returns the error, or
-  /// "".
+  Listener(boost::asio::io_context& context, core::world::ListenDns wanted,
+           const std::filesystem::path& handover_folder, Received received);
+  /// Starts to listen. `inherited` are two or three of its sockets from another process (handover.hpp), or none.
+  /// Returns the error, or "".
   std::string open(std::vector<host::Fd> inherited);
+  /// Opens the handover socket, unless it was inherited. Returns the error, or "".
+  std::string prepare_handover();
+  bool can_hand_over() const { return handover_.is_open(); }
+  const std::filesystem::path& handover_file() const { return handover_file_; }
   std::vector<int> sockets() { return {udp_.native_handle(), tcp_.native_handle(), handover_.native_handle()}; }
   /// Gives the sockets to the first agent that asks. After that, the listener only sends responses.
   void offer();
-  bool is_handed_over() const { return !handover_.is_open(); }
-  /// False if the network namespace has been removed or replaced.
-  bool has_network() const { return name_ == handover_name(wanted_); }
+  bool is_handed_over() const { return !tcp_.is_open(); }
+  /// Whether no agent can ask for the sockets, because the network namespace or the handover file is gone.
+  bool is_abandoned() const;
   /// Closes the sockets and all connections. `received` is not called again.
   void close();
   void send_datagram(const core::Address& to, std::string_view message);
@@ -66,7 +71,7 @@ class Listener : public std::enable_shared_from_this<Listener> {
   boost::asio::ip::udp::socket udp_;
   boost::asio::ip::tcp::acceptor tcp_;
   boost::asio::posix::stream_descriptor handover_;
-  std::string name_ = handover_name(wanted_);
+  std::filesystem::path handover_file_;
   boost::asio::steady_timer accept_pause_;
   std::string local_source_;  // the IP address from which this host sends to the listener
   std::vector<Peer> peers_;   // oldest first

@@ -34,8 +34,9 @@ void Queries::receive(Sender sender, std::string_view bytes) {
 }
 
 std::string Queries::listen(const core::world::ListenDns& wanted, std::vector<host::Fd> inherited) {
-  auto listener = std::make_shared<Listener>(
-      context_, wanted, [this](Sender sender, std::string_view bytes) { receive(std::move(sender), bytes); });
+  auto listener =
+      std::make_shared<Listener>(context_, wanted, handover_folder_,
+                                 [this](Sender sender, std::string_view bytes) { receive(std::move(sender), bytes); });
   std::string error = listener->open(std::move(inherited));
   if (error.empty()) listeners_.emplace(wanted.alloc_id, std::move(listener));
   return error;

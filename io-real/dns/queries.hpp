@@ -17,8 +17,8 @@ class Queries {
   using Listeners = std::map<std::string, std::shared_ptr<Listener>>;  // by allocation ID
 
   /// `report` gets DnsQueried and DnsForwarded. It must not call back.
-  Queries(boost::asio::io_context& context, Parser parser, net::Report report)
-      : context_(context), parser_(parser), report_(std::move(report)) {}
+  Queries(boost::asio::io_context& context, Parser parser, std::filesystem::path handover_folder, net::Report report)
+      : context_(context), parser_(parser), handover_folder_(std::move(handover_folder)), report_(std::move(report)) {}
 
   /// Returns the error, or "".
   std::string listen(const core::world::ListenDns& wanted, std::vector<host::Fd> inherited);
@@ -43,6 +43,7 @@ class Queries {
 
   boost::asio::io_context& context_;
   Parser parser_;
+  std::filesystem::path handover_folder_;
   net::Report report_;
   SocketOwners owners_;
   Listeners listeners_;

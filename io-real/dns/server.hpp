@@ -2,7 +2,10 @@
 // and does not load ldns.
 #pragma once
 
+#include <filesystem>
+#include <functional>
 #include <memory>
+#include <string>
 
 #include "io-real/net/report.hpp"
 
@@ -10,7 +13,9 @@ namespace io_real::dns {
 
 class Server {
  public:
-  Server(boost::asio::io_context& context, net::Report report);
+  using Log = std::function<void(const core::world::Logged&)>;
+  /// `handover_folder` is for the sockets of handover.hpp. Its parent must be private to the agent.
+  Server(boost::asio::io_context& context, std::filesystem::path handover_folder, net::Report report, Log log);
   ~Server();
 
   void carry_out(const core::world::ListenDns& listen);
@@ -23,8 +28,12 @@ class Server {
 
  private:
   struct State;
+  std::string open(const core::world::ListenDns& listen);
+
   boost::asio::io_context& context_;
+  std::filesystem::path handover_folder_;
   net::Report report_;
+  Log log_;
   std::unique_ptr<State> state_;
 };
 

@@ -26,8 +26,9 @@ core::Instant standby_time() { return core::Instant{} + std::chrono::steady_cloc
 
 class Standby {
  public:
-  explicit Standby(Parser parser)
-      : queries_(context_, parser, [this](world::Event event) { events_.push_back(std::move(event)); }) {}
+  Standby(Parser parser, const std::filesystem::path& handover_folder)
+      : queries_(context_, parser, handover_folder,
+                 [this](world::Event event) { events_.push_back(std::move(event)); }) {}
 
   // The sockets join the event loop only afterwards, so that they cost the agent's queries nothing.
   void follow_agent() {
@@ -97,7 +98,7 @@ class Standby {
       return ::access((fallback_.alloc_dir + '/' + sender.second.alloc_id).c_str(), F_OK) == 0 || errno != ENOENT;
     });
     for (const auto& [alloc_id, listener] : Queries::Listeners(queries_.listeners()))
-      if (!has_tasks || !listener->has_network() || (listener->is_handed_over() && relay_.is_idle()))
+      if (!has_tasks || listener->is_abandoned() || (listener->is_handed_over() && relay_.is_idle()))
         queries_.close(alloc_id);
   }
 
@@ -113,8 +114,9 @@ class Standby {
 int standby_main() {
   ::prctl(PR_SET_NAME, "nomad-dns");
   const auto parser = Parser::load();
-  if (!parser) return 1;
-  Standby standby(*parser);
+  const auto folder = receive_parcel(STDIN_FILENO);
+  if (!parser || !folder) return 1;
+  Standby standby(*parser, folder->text);
   standby.follow_agent();
   standby.serve();
   return 0;

@@ -1,8 +1,9 @@
 // The standby is a process that forwards the tasks' DNS queries while the agent does not run.
 //
 // It sleeps with copies of the listeners' sockets until its standard input ends, so it takes over after a crash too,
-// and the port is never closed. It reads two kinds of parcels (handover.hpp) there: a file with SetDnsFallback as JSON,
-// and three lines with a listener's allocation, address and namespace, which come without sockets if it has closed.
+// and the port is never closed. It reads parcels (handover.hpp) there. The first has the folder of the handover
+// sockets. Each later one has a file with SetDnsFallback as JSON, or three lines with a listener's allocation, address
+// and namespace, which come without sockets if it has closed.
 #pragma once
 
 namespace io_real::dns {

@@ -15,7 +15,8 @@ namespace io_real::dns {
 
 void StandbyLink::listener_changed(const std::string& alloc_id) {
   const auto found = listeners_.find(alloc_id);
-  if (found == listeners_.end()) return send(alloc_id + "\n\n", {});
+  // The standby must not hold a port that it cannot give back.
+  if (found == listeners_.end() || !found->second->can_hand_over()) return send(alloc_id + "\n\n", {});
   const core::world::ListenDns& wanted = found->second->wanted();
   send(alloc_id + '\n' + wanted.address.text() + '\n' + wanted.network_namespace, found->second->sockets());
 }
@@ -46,6 +47,7 @@ void StandbyLink::start() {
     return;
   process_ = host::open_child(pid);
   if (process_) socket_ = std::move(ours);
+  send(handover_folder_, {});
   send("fallback", {host::memory_file(fallback_).get()});
   for (const auto& [alloc_id, listener] : listeners_) listener_changed(alloc_id);
 }

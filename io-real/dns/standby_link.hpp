@@ -12,8 +12,8 @@ namespace io_real::dns {
 /// The standby takes over when this is destroyed.
 class StandbyLink : public std::enable_shared_from_this<StandbyLink> {
  public:
-  StandbyLink(boost::asio::io_context& context, const Queries::Listeners& listeners)
-      : listeners_(listeners), check_(context) {}
+  StandbyLink(boost::asio::io_context& context, const Queries::Listeners& listeners, std::string handover_folder)
+      : listeners_(listeners), handover_folder_(std::move(handover_folder)), check_(context) {}
 
   void listener_changed(const std::string& alloc_id);
   /// The first call starts the standby.
@@ -25,6 +25,7 @@ class StandbyLink : public std::enable_shared_from_this<StandbyLink> {
   void send(const std::string& text, const std::vector<int>& files);
 
   const Queries::Listeners& listeners_;
+  std::string handover_folder_;
   boost::asio::steady_timer check_;
   std::string fallback_;  // as JSON
   host::Fd socket_;

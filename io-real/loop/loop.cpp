@@ -194,7 +194,8 @@ struct Loop::Impl {
   std::unique_ptr<net::http::HttpServer> http;
   std::unique_ptr<net::Resolver> resolver;
   RelaySockets relays{context};
-  dns::Server name_server{context, [this](world::Event event) { post(std::move(event)); }};
+  dns::Server name_server{context, config.dns_folder, [this](world::Event event) { post(std::move(event)); },
+                          [this](const world::Logged& line) { log->write(now.wall, line); }};
   std::array<std::unique_ptr<Workers>, 5> workers;  // by world::Pool
   std::unique_ptr<telemetry::Inspector> inspector;
   telemetry::MetricSender metrics{[this](const world::Logged& line) { log->write(now.wall, line); }};

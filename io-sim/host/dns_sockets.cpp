@@ -7,9 +7,12 @@ namespace io_sim {
 
 void DnsSockets::on(const core::world::ListenDns& listen) {
   listeners_.erase(listen.alloc_id);
-  const bool fails = !listen.alloc_id.empty() && link_.draw_fate(Service("namespaces")).kind == Fate::Kind::fails;
-  if (!fails) listeners_[listen.alloc_id] = listen.address;
-  link_.tell(core::world::DnsListening{listen.token, fails ? "setns: cannot allocate memory" : ""});
+  const bool is_host = listen.alloc_id.empty();
+  if (link_.draw_fate(is_host ? Service("dns_port") : Service("namespaces")).kind == Fate::Kind::fails)
+    return link_.tell(core::world::DnsListening{
+        listen.token, is_host ? "bind: address already in use" : "setns: cannot allocate memory"});
+  listeners_[listen.alloc_id] = listen.address;
+  link_.tell(core::world::DnsListening{listen.token, ""});
 }
 
 void DnsSockets::on(const core::world::ForwardDns& forward) {

@@ -32,6 +32,7 @@ inline constexpr std::array services{
     ServiceRow{"namespaces", "the kernel's network namespaces"},
     ServiceRow{"metadata", "the cloud's metadata service"},
     ServiceRow{"plugins", "the driver and device plugins", true},
+    ServiceRow{"dns_port", "the port of the DNS server"},
 };
 
 /// Refers to a row of the `services` table. Constructing it from an unknown name is a compile error.

@@ -1,12 +1,12 @@
 #include "core/api/overview/machine_problems.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 #include <utility>
 
 #include <fmt/core.h>
 
+#include "core/base/text.hpp"
 #include "core/describe/text.hpp"
 #include "core/model/device_use.hpp"
 #include "core/model/machine_warnings.hpp"
@@ -23,9 +23,7 @@ namespace warning = model::machine_warning;
 constexpr Duration urgent_expiry = 7 * 24h;
 
 WallTime time_in_warning(std::string_view seconds) {
-  std::uint32_t number = 0;
-  std::from_chars(seconds.data(), seconds.data() + seconds.size(), number);
-  return {std::int64_t{number} * std::nano::den};
+  return {std::int64_t{base::parse_number<std::uint32_t>(seconds).value_or(0)} * std::nano::den};
 }
 
 std::string warning_of(const model::Node& node, const char* key) {
@@ -60,6 +58,13 @@ Problem warning_problem(const std::string& machine, std::string_view key, const 
            .is_critical = false,
            .cause = fmt::format("The data disk of \"{}\" is running out of {}.", machine, value),
            .facts = {.advice = "Delete files or enlarge the disk. The machine takes no new work once it is full."}};
+  else if (key == warning::dns_down)
+    out = {.kind = "dns-down",
+           .title = "DNS server is not listening",
+           .cause = fmt::format("The DNS server of \"{}\" cannot start, so its tasks may not resolve names: {}.",
+                                machine, value),
+           .facts = {.advice = "If the port is in use, `ss -lntup` on that machine shows by which program. Stop it, or "
+                               "change client.dns.address. The agent tries again every two seconds."}};
   else if (key == warning::keys_locked)
     out = {.kind = "keys-locked",
            .title = "Root keys are locked",
@@ -158,7 +163,7 @@ std::vector<Problem> machine_problems(const Call& call) {
   call.state().nodes("", [&](const state::Ref<model::Node>& node) {
     if (node->status != model::NodeStatus::ready) return spend_on_row(call.budget);
     if (!node->impairment.empty()) out.push_back(impaired_node_problem(*node));
-    for (const char* const key : {warning::certificate_ends, warning::ca_ends, warning::disk_low}) {
+    for (const char* const key : {warning::certificate_ends, warning::ca_ends, warning::disk_low, warning::dns_down}) {
       const std::string value = warning_of(*node, key);
       if (value.empty() || of_servers.contains({node->name, key})) continue;
       if (std::string_view(key) == warning::disk_low && !node->impairment.empty()) continue;  // one cause

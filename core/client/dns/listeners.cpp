@@ -7,6 +7,7 @@
 #include "core/client/dns/task_resolver.hpp"
 #include "core/client/dns/zone.hpp"
 #include "core/client/node/node.hpp"
+#include "core/model/machine_warnings.hpp"
 
 namespace core::client {
 namespace {
@@ -35,15 +36,29 @@ void DnsListeners::on(Turn& turn, const HostKnown& known) {
 
 // Until the client knows its tasks, the process that stands in for the previous agent serves them better.
 void DnsListeners::on(Turn& turn, const ClientStarted&) {
-  if (!address_.is_set()) return;
-  send<world::DnsListening>(turn, calls_, world::ListenDns{{}, "", "", address_}, "the DNS server to listen",
-                            [this](Turn& next, const world::DnsListening& listening) {
-                              if (listening.error.empty())
-                                next.log(world::LogLevel::info, "listening", {{"address", address_.text()}},
-                                         "client.dns");
-                              else
-                                next.effects.broken = "failed to start the DNS server (client.dns): " + listening.error;
-                            });
+  if (address_.is_set()) listen_on_host(turn);
+}
+
+void DnsListeners::listen_on_host(Turn& turn) {
+  send<world::DnsListening>(
+      turn, calls_, world::ListenDns{{}, "", "", address_}, "the DNS server to listen",
+      [this](Turn& next, const world::DnsListening& listening) { on_host(next, listening.error); });
+}
+
+void DnsListeners::on_host(Turn& turn, const std::string& error) {
+  const std::string warning = std::string(model::machine_warning::attribute_prefix) + model::machine_warning::dns_down;
+  const auto& attributes = node_.get().attributes;
+  const auto reported = attributes.find(warning);
+  if (error.empty()) {
+    turn.log(world::LogLevel::info, "listening", {{"address", address_.text()}}, "client.dns");
+    if (reported != attributes.end()) node_.change(turn, [&](model::Node& node) { node.attributes.erase(warning); });
+    return;
+  }
+  host_needs_retry_ = true;
+  retry_at_ = std::min(retry_at_, turn.now.instant + dns_listen_retry);
+  if (reported != attributes.end() && reported->second == error) return;
+  turn.log(world::LogLevel::error, "failed to start the DNS server, retrying", {{"error", error}}, "client.dns");
+  node_.change(turn, [&](model::Node& node) { node.attributes[warning] = error; });
 }
 
 void DnsListeners::on(Turn& turn, const NodeChanged&) {
@@ -86,6 +101,7 @@ void DnsListeners::listen(Turn& turn, const std::string& alloc_id, const Group& 
 void DnsListeners::wake(Turn& turn) {
   if (retry_at_ > turn.now.instant) return;
   retry_at_ = Instant::never();
+  if (std::exchange(host_needs_retry_, false)) listen_on_host(turn);
   for (auto& [alloc_id, group] : groups_)
     if (std::exchange(group.needs_retry, false)) listen(turn, alloc_id, group);
 }

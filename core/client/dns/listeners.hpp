@@ -1,6 +1,7 @@
 // Opens the DNS server's sockets: one pair on the host, and one inside each group network.
 //
 // A socket inside a group network needs no route to the host and no firewall rule, and it identifies the allocation.
+// A socket that cannot be opened is tried again. Meanwhile the agent goes on, because it may also be a server.
 #pragma once
 
 #include <map>
@@ -35,6 +36,8 @@ class DnsListeners {
     std::string last_error{};
     bool needs_retry = false;
   };
+  void listen_on_host(Turn& turn);
+  void on_host(Turn& turn, const std::string& error);
   void follow(Turn& turn, const std::string& alloc_id);
   void listen(Turn& turn, const std::string& alloc_id, const Group& group);
 
@@ -44,6 +47,7 @@ class DnsListeners {
   Calls::Owner calls_;
   Address address_;
   std::map<std::string, Group> groups_;  // by allocation ID
+  bool host_needs_retry_ = false;
   Instant retry_at_ = Instant::never();
 };
 

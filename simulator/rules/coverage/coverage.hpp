@@ -176,6 +176,7 @@ inline constexpr std::string_view points[] = {
     "a DNS query was answered while the servers were away",
     "a DNS query was forwarded",
     "a DNS query was refused",
+    "a client reported that its DNS port is taken",
     // plugins and devices
     "an external driver started a task",
     "a plugin crashed",

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include "core/describe/text.hpp"
+#include "core/model/machine_warnings.hpp"
 #include "core/model/unresponsive.hpp"
 #include "core/world/dns_relay.hpp"
 #include "simulator/rules/jobs/rows.hpp"
@@ -76,8 +77,29 @@ void DnsAnswers::read_state() {
 DnsAnswers::Client& DnsAnswers::client_of(NodeId node) {
   Client& client = clients_.at(node);
   const std::uint64_t life = cluster_.world().life(node);
-  if (std::exchange(client.life, life) != life) client.open.clear();
+  if (std::exchange(client.life, life) != life) {
+    client.open.clear();
+    client.host_listen = {};
+  }
   return client;
+}
+
+// A client reports that its DNS server is down exactly while its last attempt to listen has failed.
+Rule::Wrong DnsAnswers::judge_listening(const Handled& step) {
+  Client& client = client_of(step.node);
+  const auto* const result = core::base::get_if<core::world::DnsListening>(&step.event);
+  const bool is_of_host = result != nullptr && result->token == client.host_listen;
+  for (const core::world::Effect& effect : step.effects)
+    if (const auto* const listen = core::base::get_if<core::world::ListenDns>(&effect);
+        listen && listen->alloc_id.empty())
+      client.host_listen = listen->token;
+  if (!is_of_host) return std::nullopt;
+  namespace warning = core::model::machine_warning;
+  const bool is_reported = cluster_.agent(step.node)->client()->node().attributes.contains(
+      std::string(warning::attribute_prefix) + warning::dns_down);
+  if (is_reported) coverage_.reached("a client reported that its DNS port is taken");
+  if (is_reported != result->error.empty()) return std::nullopt;
+  return is_reported ? "listens, but reports that its DNS server is down" : "cannot listen, and does not report it";
 }
 
 DnsAnswers::Query DnsAnswers::understand(NodeId node, const core::world::DnsQueried& event) const {
@@ -101,6 +123,8 @@ DnsAnswers::Query DnsAnswers::understand(NodeId node, const core::world::DnsQuer
 
 std::optional<Violation> DnsAnswers::client_handled(const Handled& step) {
   if (!clients_.contains(step.node)) return std::nullopt;
+  if (const Wrong wrong = judge_listening(step))
+    return Violation{"DNS", step.at, fmt::format("{} {}", cluster_.name(step.node), *wrong), step.node};
   auto& open = client_of(step.node).open;
   if (const auto* const event = core::base::get_if<core::world::DnsQueried>(&step.event))
     open.emplace(event->query, understand(step.node, *event));
@@ -232,6 +256,7 @@ Rule::Wrong DnsAnswers::at_intervals(const Round& round) {
       return fmt::format("{} does not answer a query for {}", cluster_.name(node),
                          fmt::join(client.open.begin()->second.event.labels, "."));
     const io_sim::Host& host = world.host(node);
+    if (!host.dns().listeners().contains("")) return fmt::format("{} does not listen on the host", cluster_.name(node));
     for (const auto& [key, task] : host.tasks())
       if (const auto route = dns_route(world, node, key);
           route && route->to.ip_text() == "127.0.0.153" && !host.dns().listeners().contains(key.alloc_id))

@@ -47,11 +47,13 @@ class DnsAnswers final : public Rule {
     std::uint64_t life = 0;
     std::map<core::world::DnsQueryId, Query> open;
     std::string node_id;
-    TrueTime has_copy_of{};  // the client must have stored all instances that served at this time
+    TrueTime has_copy_of{};                // the client must have stored all instances that served at this time
+    core::world::WorkToken host_listen{};  // of its last attempt to listen on the host
   };
 
   void read_state();
   Client& client_of(NodeId node);
+  Wrong judge_listening(const Handled& step);
   Query understand(NodeId node, const core::world::DnsQueried& event) const;
   Wrong judge_rights(NodeId node, const Query& query, bool is_refused) const;
   Wrong judge_records(NodeId node, const Query& query, const core::world::AnswerDns& answer);

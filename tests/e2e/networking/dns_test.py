@@ -9,6 +9,7 @@ import shutil
 import socket
 import struct
 import subprocess
+import threading
 from typing import Any
 
 import dns_host
@@ -51,8 +52,11 @@ class DnsTest(support.TestCase):
         podman_engine.prepare_host(registry)
         dns_host.prepare()
 
-    def begin(self, dns: str = "", more: str = "") -> None:
+    def setUp(self) -> None:
+        super().setUp()
         wait_until(lambda: not standbys(), "the standby of a deleted client has ended")
+
+    def begin(self, dns: str = "", more: str = "") -> None:
         os.chmod(self.folder, 0o755)
         self.server = self.agent("server", "server {\n enabled = true\n bootstrap_expect = 1\n}\n" + more)
         self.client = self.agent("client", f"""
@@ -201,6 +205,65 @@ client {{
         self.assertIn("SERVFAIL", dig("unknown.service.nomad"))
         wait_until(lambda: not second.lives(), "the standby has handed its sockets over")
 
+    def test_a_task_can_neither_see_nor_take_the_handover(self) -> None:
+        with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as squatter:
+            squatter.bind(f"\0nomad-dns/{ADDRESS}:53/0/")  # the name of release 0.5.0
+            squatter.listen()
+            squatter.setblocking(False)
+            self.begin()
+            as_root = task("exec", 'command = "/bin/sleep"\n args = ["3600"]', 'user = "root"')
+            self.run_job(self.server, "root", job("root", as_root))
+            self.run_job(self.server, "bridge", group='network { mode = "bridge" }')
+            self.server.running("bridge")
+            alloc = self.server.running("root")[0]
+            folder = pathlib.Path(self.client.data, "client", "dns-handover")
+            seen = self.inside(alloc, f"id -u; ls {folder}; cat /proc/net/unix", "exec")
+            self.assertRegex(seen, r"(?s)^0\n.*No such file")
+            self.assertEqual([line.split()[-1] for line in seen.splitlines() if " @" in line], [f"@nomad-dns/{ADDRESS}:53/0/"])
+            self.assertEqual((folder.stat().st_mode & 0o777, len(os.listdir(folder))), (0o700, 2))
+            self.client.crash()
+            self.client.start().answers()
+            wait_until(lambda: short("web.service.nomad") == ["10.1.0.1"], "the next agent has the port")
+            self.assertRaises(BlockingIOError, squatter.accept)
+        self.server.nomad("job", "stop", "-detach", "bridge")
+        wait_until(lambda: len(os.listdir(folder)) == 1, "the socket of the stopped group is removed")
+
+    def test_a_port_in_use_is_a_problem_until_it_is_free(self) -> None:
+        def problems() -> str:
+            return str(self.server.nomad("operator", "problems")[1])
+
+        # It also offers sockets of another address, as a standby of release 0.5.0 would offer the right ones.
+        with (socket.socket(type=socket.SOCK_DGRAM) as other, socket.socket(type=socket.SOCK_DGRAM) as udp,
+              socket.create_server(("127.0.0.1", 0)) as tcp, socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as squatter):
+            other.bind((ADDRESS, 53))
+            squatter.bind(f"\0nomad-dns/{ADDRESS}:53/0/")
+            squatter.listen()
+
+            def offer() -> None:
+                with squatter.accept()[0] as agent:
+                    socket.send_fds(agent, [b"1"], [udp.fileno(), tcp.fileno(), squatter.fileno()])
+
+            threading.Thread(target=offer, daemon=True).start()
+            self.begin()
+            wait_until(lambda: f"{ADDRESS}:53: bind: address already in use" in problems(), "the problem names the cause")
+            self.assertEqual(self.client.output().count("failed to start the DNS server"), 1)
+        wait_until(lambda: short("web.service.nomad") == ["10.1.0.1"], "the agent has got the port")
+        wait_until(lambda: "No problems" in problems(), "the problem is resolved")
+
+    def test_a_standby_does_not_keep_a_port_that_it_cannot_give_back(self) -> None:
+        self.begin()
+        folder = pathlib.Path(self.client.data, "client", "dns-handover")
+        standby, = wait_until(standbys, "there is a standby")
+        self.client.crash()
+        shutil.rmtree(folder)
+        wait_until(lambda: not standby.lives(), "the standby has ended")
+        folder.write_text("not a folder")
+        for life in (1, 2):
+            self.client.start().answers()
+            wait_until(lambda: short("web.service.nomad") == ["10.1.0.1"], "the agent has the port")
+            wait_until(lambda: self.client.output().count("will not be forwarded while") == life, "the agent warns")
+            self.client.crash()
+
     def test_containers_keep_the_name_servers_of_their_engine(self) -> None:
         engine = self.enterContext(docker_engine.Engine(json.dumps({"dns": [dns_host.ENGINES], "dns-search": ["engine"]})))
         self.addCleanup(lambda: self.client.crash())
@@ -264,8 +327,7 @@ plugin "docker" {{
                 ('address = "0.0.0.0"', "client.dns.address must be"), ('domain = "a..b"', "client.dns.domain must be"),
                 ("port = 70000", "client.dns.port must be"), ('ttl = "1500ms"', "client.dns.ttl must be"),
                 ('recursors = ["ns.test"]', "client.dns.recursors must be"),
-                ('allow_from = ["10.0.0.0/33"]', "client.dns.allow_from must be"),
-                (f'address = "{dns_host.STUB}"', "127.0.0.53:53: bind: address already in use"))):
+                ('allow_from = ["10.0.0.0/33"]', "client.dns.allow_from must be"))):
             agent = self.agent(f"bad{number}", f"client {{\n dns {{\n enabled = true\n {setting}\n}}\n}}\n", dev=True)
             self.assertEqual(agent.start().ended(), 1)
             self.assertIn(message, agent.output())
