@@ -6,7 +6,7 @@ about: >
 cluster:
   servers: 3
   clients: 2
-  config: {min_heartbeat_ttl: 2s, job_gc_interval: 3s, job_gc_threshold: 0s, raft_snapshot_threshold: 8, raft_snapshot_interval: 2s}
+  config: {min_heartbeat_ttl: 2s, job_gc_interval: 3s, job_gc_threshold: 2s, raft_snapshot_threshold: 8, raft_snapshot_interval: 2s}
 workload: {steps: 0, rest: 0s}
 timeline:
   - {at: 15s, operator: volume create volumes/host.hcl, exit: 0}
@@ -14,14 +14,13 @@ timeline:
   - {at: 25s, run: jobs/sticky-database.nomad}
   - {at: 35s, stop: db}
   - {at: 50s, crash: leader, for: 500ms..4s}
+  - {at: 64s, operator: job status db, exit: 1}
   - {at: 65s, operator: volume claim list, says: ledger}
-  - {at: 66s, operator: node eligibility -disable client-1}
+  - {at: 66s, drain: client-1, for: 25s}
   - {at: 70s, run: jobs/sticky-database.nomad}
   - {at: 80s, stop: db}
-  - {at: 95s, operator: node eligibility -enable client-1}
-  - {at: 96s, operator: node eligibility -disable client-2}
+  - {at: 96s, drain: client-2, for: 14s}
   - {at: 100s, run: jobs/sticky-database.nomad}
-  - {at: 110s, operator: node eligibility -enable client-2}
 until: 120s
 expect:
   - {job: db, running: 1}
