@@ -68,7 +68,7 @@ TEST_F(Services, ChooseTheSameForOneKeyWhateverElseComes) {
 TEST_F(Services, StayDeletedUntilTheyAreRegisteredAnew) {
   const std::vector<model::ServiceInstance> both{{"1", "api", {}, "10.0.0.1", 80}, {"2", "api", {}, "10.0.0.1", 81}};
   const auto listed = [&] { return json::parse(get("/v1/service/api").body).as_array().size(); };
-  const auto remove = [&] { return apply(std::get<Write>(ask("DELETE", "/v1/service/api/1")).command).error; };
+  const auto remove = [&] { return apply(base::get<Write>(ask("DELETE", "/v1/service/api/1")).command).error; };
   offer(live[0], both);
   EXPECT_EQ(answer_of(ask("DELETE", "/v1/service/api/3"), "delete").status, 404);
   EXPECT_EQ(answer_of(ask("DELETE", "/v1/service/api/1?namespace=*"), "delete").status, 404);
