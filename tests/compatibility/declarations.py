@@ -257,7 +257,8 @@ def text_of(header: str, folders: list[str]) -> str:
 def read(headers: list[str], folders: list[str]) -> Declarations:
     """Compiles `headers` as one unit, with `folders` as the include path. Exits if they do not compile."""
     source = "".join(f"#include <{header}>\n" for header in headers)
-    unit = cindex.Index.create().parse("all.cpp", [*FLAGS, *(f"-I{folder}" for folder in folders)], [("all.cpp", source)])
+    unit = cindex.Index.create().parse("all.cpp", [*FLAGS, *(f"-I{folder}" for folder in folders)], [("all.cpp", source)],
+                                       cindex.TranslationUnit.PARSE_INCOMPLETE)  # instantiates no function bodies at the end
     if errors := [str(one) for one in unit.diagnostics if one.severity >= cindex.Diagnostic.Error]:
         raise SystemExit("\n".join(["The headers do not compile together:", *errors]))
     reader = Reader(folders)

@@ -57,10 +57,10 @@ class InstalledTest(unittest.TestCase):
         header, field = "agent/config/blocks/server.hpp", "failover_heartbeat_ttl"
         text, count = re.subn(rf"(Duration {field})[^;]*;", r"\1 = 5min;", (self.folder / header).read_text(encoding="utf-8"))
         self.assertEqual(count, 1)
-        copy = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()), header)
+        folders = [self.enterContext(tempfile.TemporaryDirectory()), str(self.folder)]
+        copy = pathlib.Path(folders[0], header)
         copy.parent.mkdir(parents=True)
         copy.write_text(text, encoding="utf-8")
-        folders = [str(copy.parents[2]), str(self.folder)]
         changed = Library(declarations.read([header], folders), folders, self.library.symbols)
         breaks = changed.breaks({fact: {header} for fact, headers in self.released.items() if header in headers})
         self.assertEqual([str(one) for one in breaks],
