@@ -63,6 +63,10 @@ struct StickyJob : testing::Test, WebJob {
     for (const Alloc& alloc : world.allocs("web")) report_killed(alloc->id);
     state::DeleteEvals garbage{.jobs = {{"default", "web"}}, .keeps_claims = keeps_claims};
     for (const Alloc& alloc : world.allocs("web")) garbage.alloc_ids.push_back(alloc->id);
+    world.state.evals_of_job("default", "web", [&](const auto& eval) {
+      garbage.eval_ids.push_back(eval->id);
+      return true;
+    });
     world.apply(garbage);
     ASSERT_EQ(world.state.job("default", "web"), nullptr);
   }

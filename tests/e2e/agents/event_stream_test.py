@@ -95,6 +95,11 @@ class EventStreamTest(support.TestCase):
         entry = come["Payload"]["Service"]
         self.assertEqual((entry["ServiceName"], entry["JobID"], entry["Tags"]), ("greeter", "greetings", ["v1"]))
         self.assertEqual((come["Topic"], come["FilterKeys"]), ("Service", ["greetings", "greeter"]))
+        alloc, = agent.running("greetings")
+        agent.nomad("service", "delete", "greeter", entry["ID"])
+        self.assertEqual(stream.until("ServiceDeregistration")[-1]["Payload"]["Service"]["ID"], entry["ID"])
+        agent.nomad("alloc", "restart", alloc["ID"])
+        self.assertEqual(stream.until("ServiceRegistration")[-1]["Payload"]["Service"]["ID"], entry["ID"])
         agent.nomad("job", "stop", "-detach", "greetings")
         gone = stream.until("ServiceDeregistration")[-1]
         self.assertEqual(gone["Payload"]["Service"]["ID"], entry["ID"])
