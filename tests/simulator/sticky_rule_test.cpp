@@ -49,8 +49,9 @@ std::string verdict_on_collection(bool keeps_claims) {
   } const hosts;
   Promises rules({}, hosts, "STICKY");
   rules.restart(core::WallTime{0}, state_with_a_claim());
-  rules.committed(core::WallTime{0}, rules.state().index() + 1,
-                  core::state::DeleteEvals{.jobs = {{"default", "db"}}, .keeps_claims = keeps_claims});
+  rules.committed(
+      core::WallTime{0}, rules.state().index() + 1,
+      core::state::DeleteEvals{.alloc_ids = {"alloc"}, .jobs = {{"default", "db"}}, .keeps_claims = keeps_claims});
   EXPECT_EQ(rules.state().job("default", "db"), nullptr);
   const auto& broken = rules.broken();
   return broken ? broken->what : "";
