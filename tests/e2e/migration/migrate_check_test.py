@@ -125,12 +125,13 @@ class AddressTest(support.TestCase):
     def test_a_job_that_adopt_refuses_is_blocked_until_it_is_stopped(self):
         def with_volume(name, **more):
             job = stored(name, **more)
-            job["TaskGroups"][0]["Volumes"] = {"v": {"Name": "v", "Type": "csi", "Source": "disk", "AttachmentMode": "file-system",
-                                                     "AccessMode": "single-node-writer"}}
+            job["TaskGroups"][0]["Volumes"] = {"v": {"Name": "v", "Type": "csi", "Source": "disk",
+                                                     "AttachmentMode": "file-system", "AccessMode": "single-node-writer"}}
             return job
 
         plugin = {"CSIPluginConfig": {"ID": "disks", "Type": "node", "MountDir": "/csi"}}
-        self.nomad.jobs = [with_volume("a"), with_volume("b", Stop=True), with_volume("c", Status="dead"), stored("d", task=plugin)]
+        self.nomad.jobs = [with_volume("a"), with_volume("b", Stop=True), with_volume("c", Status="dead"),
+                           stored("d", task=plugin)]
         self.serve()
         self.assertEqual({job["ID"]: findings(job["Findings"]) for job in self.report(2)["Jobs"]},
                          {"a": [("blocked", "csi")], "b": [("note", "csi")], "c": [("note", "csi")], "d": [("blocked", "csi")]})
