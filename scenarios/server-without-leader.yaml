@@ -13,6 +13,7 @@ timeline:
 until: 90s
 settle: 6m
 expect:
-  - {eventually: job fleet running = 8, within: 35s, from: 45s}
+  # The operator's request fails for as long as it happens to go to server-1.
+  - {eventually: job fleet running = 8, within: 30s, after: job fleet registered}
   - {never: node down}
 require: [an allocation was placed, a member was declared failed]

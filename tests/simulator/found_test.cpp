@@ -55,7 +55,13 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"failed-after-return", "run, failed, healthy"},
         Found{"failed-while-drained", "stop, failed, migrating (alloc not needed as node is tainted)"},
         Found{"handover-turned-off", "the main task of gen-1.a[0] on client-1 crashes"},
-        Found{"forgotten-servers", "server-3 receives nothing from the core from now on"}}) {
+        Found{"forgotten-servers", "server-3 receives nothing from the core from now on"},
+        Found{"canaries-on-refused-node", "deployment of gen-1, version 2: Cancelled due to newer version of job"},
+        Found{"update-after-cancelled-handover", "alloc not needed as its handover was cancelled"},
+        Found{"role-deleted-during-login", R"("Name":"audit-ci","Type":"client","Policies":null,"Roles":null)"},
+        Found{"poststop-keeps-volume", "3 task restarts (Exit Code: 1)"},
+        Found{"poststop-keeps-plugin", "job gen-storage: 1 allocation stopped"},
+        Found{"registered-after-refusals", "job fleet: 8 of 8 running"}}) {
     const auto input = commands::read_replay_input(tests::source_dir() + "/tests/simulator/found/" + name + ".replay");
     ASSERT_TRUE(input.has_value()) << input.error();
     char* told = nullptr;

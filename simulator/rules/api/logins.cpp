@@ -63,6 +63,17 @@ std::string interpolated(std::string text, const json::value& values) {
   return text;
 }
 
+// A response shows only those roles of a token that exist when it is written, which is after the grant.
+bool is_hidden_by_deletion(const Call& login, const json::value& role) {
+  const auto is_the_role = [&](const json::value& shown) { return at(shown, "ID") == at(role, "ID"); };
+  const std::string path = "/v1/acl/role/" + text_at(role, "ID");
+  return std::ranges::none_of(items_at(login.response, "Roles"), is_the_role) &&
+         std::ranges::any_of(login.history.exchanges, [&](const Exchange& other) {
+           return other.method == "DELETE" && other.target.starts_with(path) && other.sent <= login.exchange.answered &&
+                  (other.status == 200 || other.has_unknown_outcome());
+         });
+}
+
 Expected granted_token(Attempt& attempt, const json::value& method, json::value identity) {
   bool is_management = false;
   std::set<std::string> bound;  // "TYPE NAME"
@@ -76,9 +87,13 @@ Expected granted_token(Attempt& attempt, const json::value& method, json::value 
   json::array roles;
   for (const Row& policy : attempt.scan("policy "))
     if (bound.contains("policy " + text_at(*policy, "Name"))) policies.push_back(at(*policy, "Name"));
-  for (const Row& role : attempt.scan("role "))
-    if (bound.contains("role " + text_at(*role, "Name"))) roles.push_back(only(*role, "ID"));
-  if (!is_management && policies.empty() && roles.empty()) return {400};
+  bool has_role = false;
+  for (const Row& role : attempt.scan("role ")) {
+    if (!bound.contains("role " + text_at(*role, "Name"))) continue;
+    has_role = true;
+    if (!is_hidden_by_deletion(attempt.call, *role)) roles.push_back(only(*role, "ID"));
+  }
+  if (!is_management && policies.empty() && !has_role) return {400};
   identity.as_object()["auth_method_name"] = at(method, "Name");
   identity.as_object()["auth_method_type"] = at(method, "Type");
   const json::value& shown = attempt.call.response;

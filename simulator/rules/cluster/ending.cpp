@@ -12,6 +12,7 @@
 #include "simulator/rules/cluster/task_causes.hpp"
 #include "simulator/rules/jobs/arrivals.hpp"
 #include "simulator/rules/jobs/rows.hpp"
+#include "simulator/rules/jobs/volumes.hpp"
 #include "simulator/rules/tasks/leftovers.hpp"
 #include "simulator/rules/tasks/service_facts.hpp"
 #include "simulator/scenario/own_jobs.hpp"
@@ -227,6 +228,7 @@ class Ending {
       for (const auto& [key, task] : tasks) {
         if (task.ended) continue;
         const auto alloc = now.alloc(key.alloc_id);
+        if (alloc && alloc->server_terminal() && promises::is_plugin_held_by_poststop(now, *alloc)) continue;
         if (judged(!alloc || alloc->terminal() || alloc->node_id != client->node().id, "ORPHAN"))
           say("ORPHAN", fmt::format("{} is running on {}, but its allocation {}", key.task, cluster_.name(node),
                                     alloc ? fmt::format("has ended: {} ({})", alloc->name, alloc->id.substr(0, 8))

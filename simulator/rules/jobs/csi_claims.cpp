@@ -1,6 +1,6 @@
 // CLAIMS: an allocation is placed only where the plugins of its CSI volumes are healthy, and its tasks start only with
 // a claim. A volume's claims stay within their access modes. While the plugin works, a waiting allocation gets a free
-// volume, and a claim is released after its allocation has ended, but never earlier.
+// volume, and a claim is released after all of its allocation's tasks have ended, but never earlier.
 #include <algorithm>
 
 #include <fmt/format.h>
@@ -51,6 +51,7 @@ class CsiClaims final : public Promise {
       for (const auto& [alloc_id, claim] : volume->claims) {
         const Alloc alloc = moment.state.alloc(alloc_id);
         const bool has_ended = alloc == nullptr || alloc->client_terminal();
+        if (has_ended && alloc != nullptr && awaits_poststop(moment.state, *alloc)) continue;
         if ((has_ended || !is_attached(volume.get(), alloc_id)) && plugin_works(moment, *volume, claim.node_id))
           debts.push_back(fmt::format("the claim of allocation {} on volume {} is not {}", alloc_id, volume->id,
                                       has_ended ? "released" : "attached"));

@@ -163,6 +163,17 @@ bool is_stranded(const State& state, const std::string& alloc_id) {
 
 bool is_migrating(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }
 
+bool awaits_poststop(const State& state, const model::Allocation& alloc) {
+  const auto node = state.node(alloc.node_id);
+  if (alloc.client_status != model::ClientStatus::failed || node == nullptr || node->status == model::NodeStatus::down)
+    return false;
+  return std::ranges::any_of(spec_of(alloc).tasks, [&](const model::Task& task) {
+    const auto found = alloc.task_states.find(task.name);
+    return task.lifecycle && task.lifecycle->hook == "poststop" && found != alloc.task_states.end() &&
+           found->second.state != model::TaskRunState::dead && found->second.started_at.is_set();
+  });
+}
+
 bool passes_checks(const model::Allocation& alloc) {
   return std::ranges::all_of(alloc.unhealthy_checks, &model::UnhealthyCheck::ignored);
 }

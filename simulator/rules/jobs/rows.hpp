@@ -68,6 +68,8 @@ bool is_canary(const model::Allocation& alloc);
 /// not healthy at promotion keeps its canary flag.
 bool is_on_trial(const State& state, const model::Allocation& alloc);
 bool is_migrating(const model::Allocation& alloc);
+/// Whether the allocation is `failed`, but has not ended on its node: its poststop task still runs or waits to restart.
+bool awaits_poststop(const State& state, const model::Allocation& alloc);
 /// Whether the allocation's node cannot start tasks, or no longer has the address of its ports.
 bool is_stranded(const State& state, const std::string& alloc_id);
 std::optional<bool> health_of(const model::Allocation& alloc);

@@ -81,13 +81,29 @@ bool has_healthy_plugin(const std::map<std::string, model::CsiInfo>& plugins, co
   return plugin != plugins.end() && plugin->second.healthy;
 }
 
-bool is_plugin_in_use(const State& state, const model::Allocation& alloc) {
+namespace {
+
+bool is_plugin_of(const State& state, const model::Allocation& plugin, const model::Allocation& user) {
   const auto is_plugin = [](const model::Task& task) { return task.csi_plugin_config.has_value(); };
-  const auto is_user = [&](const Alloc& other) {
-    return other->id != alloc.id && !csi_volumes_of(state, *other).empty();
-  };
-  return std::ranges::any_of(spec_of(alloc).tasks, is_plugin) &&
-         std::ranges::any_of(Outlook{state}.of_node(alloc.node_id), is_user);
+  return user.id != plugin.id && std::ranges::any_of(spec_of(plugin).tasks, is_plugin) &&
+         !csi_volumes_of(state, user).empty();
+}
+
+}  // namespace
+
+bool is_plugin_held_by_poststop(const State& state, const model::Allocation& alloc) {
+  bool is_held = false;
+  state.allocs_of_node(alloc.node_id, [&](const Alloc& other) {
+    is_held = !alloc.client_terminal() && awaits_poststop(state, *other) && is_plugin_of(state, alloc, *other);
+    return !is_held;
+  });
+  return is_held;
+}
+
+bool is_plugin_in_use(const State& state, const model::Allocation& alloc) {
+  const auto is_user = [&](const Alloc& other) { return is_plugin_of(state, alloc, *other); };
+  return std::ranges::any_of(Outlook{state}.of_node(alloc.node_id), is_user) ||
+         is_plugin_held_by_poststop(state, alloc);
 }
 
 std::vector<Ref<model::DynamicHostVolume>> sticky_volumes(const State& state, const model::Job& job,

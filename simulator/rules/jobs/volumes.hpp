@@ -14,6 +14,8 @@ std::map<std::string, Ref<model::CsiVolume>> csi_volumes_of(const State& state, 
 bool has_healthy_plugin(const std::map<std::string, model::CsiInfo>& plugins, const model::CsiVolume& volume);
 /// Whether the allocation runs a CSI plugin on a node where another allocation uses a CSI volume.
 bool is_plugin_in_use(const State& state, const model::Allocation& alloc);
+/// Whether it runs a CSI plugin that must stay up, because the poststop task of a failed allocation uses a volume.
+bool is_plugin_held_by_poststop(const State& state, const model::Allocation& alloc);
 /// Returns the host volumes with this name that the group has sticky claims on.
 std::vector<Ref<model::DynamicHostVolume>> sticky_volumes(const State& state, const model::Job& job,
                                                           const std::string& group, const std::string& name);

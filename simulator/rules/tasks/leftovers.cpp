@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "io-sim/plugins/plugin_host.hpp"
+#include "simulator/rules/jobs/rows.hpp"
 #include "simulator/rules/tasks/mesh.hpp"
 
 namespace simulator::checkers {
@@ -30,7 +31,7 @@ std::vector<std::string> leftovers(const Cluster& cluster, NodeId node, const co
   const io_sim::Host& host = cluster.world().host(node);
   const auto has_ended = [&](const std::string& id) {
     const auto alloc = state.alloc(id);
-    return !alloc || alloc->client_terminal();
+    return !alloc || (alloc->client_terminal() && !promises::awaits_poststop(state, *alloc));
   };
   std::vector<std::string> out;
   const auto say = [&](const std::string& what) {
