@@ -122,7 +122,6 @@ const std::map<std::string, std::string, std::less<>> routes_without_body{
 const std::map<std::string_view, std::string_view> refusals_of_routes{
     // These routes always return an error.
     {"GET /v1/var/", "missing variable path"},
-    {"DELETE /v1/service/:id", "cannot delete the registration of a running service"},
     {"PUT /v1/deployment/unblock/:uuid", "can't unblock"},
     {"GET /v1/client/allocation/:uuid/pause", "Enterprise only"},
     {"PUT /v1/client/allocation/:uuid/pause", "Enterprise only"},
