@@ -66,6 +66,13 @@ model::Allocation without_known_ids(model::Allocation report) {
   return report;
 }
 
+// A client repeats its health verdict in every report, and the verdict does not name its deployment. So it must not
+// reach the log after an update in place has asked for a new one, which may be proposed already.
+bool has_new_verdict(const model::Allocation& report, const model::Allocation& stored) {
+  const bool is_of_earlier_update = !report.eval_id.empty() && report.eval_id != stored.eval_id;
+  return !is_of_earlier_update && report.health() != stored.health();
+}
+
 // Returns the events in a registration that the node does not have yet. A client sends them again if it got no answer.
 std::vector<model::NodeEvent> new_events_of(const model::Node& registered, const model::Node* known) {
   std::vector<model::NodeEvent> out;
@@ -397,7 +404,7 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& 
     // A client speaks for its own allocations only.
     const auto known = leader_.state().alloc(alloc.id);
     if (known && known->node_id == body.node_id && !undoes_end(*known, alloc))
-      updates_.insert_or_assign(alloc.id, without_known_ids(alloc));
+      updates_.insert_or_assign(alloc.id, alloc);
   }
   // This precedes the report in the log, so the report's answer vouches for it. Older servers do not store that the
   // node is impaired, and would place the replacements on it again.
@@ -414,7 +421,12 @@ void Nodes::flush_updates(Now now, Effects& effects) {
   state::UpdateAllocsFromClient command;
   command.time = now.wall;
   command.allocs.reserve(updates_.size());
-  for (auto& [id, alloc] : updates_) command.allocs.push_back(std::move(alloc));
+  for (auto& [id, report] : updates_) {
+    if (report.deployment_status)
+      if (const auto stored = leader_.state().alloc(id); stored != nullptr && !has_new_verdict(report, *stored))
+        report.deployment_status.reset();
+    command.allocs.push_back(without_known_ids(std::move(report)));
+  }
   updates_.clear();
   for (const auto& [node_id, stamp] : std::exchange(update_stamps_, {}))
     command.reports.push_back({node_id, stamp.first, stamp.second});
