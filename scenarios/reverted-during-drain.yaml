@@ -40,7 +40,7 @@ timeline:
   - {at: 12s, run: web.nomad}
   - {at: 30s, run: web.nomad, env: {BUILD: "2"}}
   - {at: 42s..57s, drain: client-1, deadline: 1s}
-  - {at: 90s, operator: operator problems, says: checks did not pass in time}
+  - {at: 90s, operator: operator problems -json, says: '"Reason": "check"'}
 until: 95s
 expect:
   - {job: web, serving: 1}

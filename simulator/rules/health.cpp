@@ -17,12 +17,15 @@ void Health::look(const Cluster& cluster) {
     else if (since == TrueTime::never())
       since = world.now();
   };
+  constexpr core::Duration prompt_write = std::chrono::milliseconds(100);
   const bool all_open = world.network().cuts() == 0;
   for (NodeId from = 0; from < servers_; ++from) {
     runs_[from] = world.is_up(from) && !world.is_paused(from);
     note(well_[from], runs_[from] && world.lag(from) <= well_lag);
     // When nobody runs, nobody looks.
     if (runs_[from] && well_[from] != TrueTime::never()) well_[from] = std::max(well_[from], world.runs_since(from));
+    const io_sim::DiskFaults& disk = world.disk(from).faults();
+    note(prompt_[from], !disk.is_frozen && (disk.hang == 0 || disk.hang_for.quantile(0.999) <= prompt_write));
     for (NodeId to = 0; to < servers_; ++to) {
       note(open_[from * servers_ + to], all_open || world.network().reaches(from, to));
       const io_sim::Link& link = world.network().link(from, to);

@@ -15,7 +15,12 @@ using ServerSet = std::uint32_t;
 class Health {
  public:
   explicit Health(std::size_t servers)
-      : servers_(servers), well_(servers), open_(servers * servers), reliable_(servers * servers), runs_(servers) {}
+      : servers_(servers),
+        well_(servers),
+        open_(servers * servers),
+        reliable_(servers * servers),
+        runs_(servers),
+        prompt_(servers) {}
   void look(const Cluster& cluster);
 
   /// Up, not standing still, and next to its full speed, without a break since then.
@@ -44,6 +49,8 @@ class Health {
   bool reliable_since(NodeId a, NodeId b, TrueTime since) const {
     return a == b || (reliable_[a * servers_ + b] <= since && reliable_[b * servers_ + a] <= since);
   }
+  /// Since then, its disk has not delayed a write by so much that an election could time out.
+  bool disk_prompt_since(NodeId server, TrueTime since) const { return prompt_[server] <= since; }
   /// A set that holds `with`, more than half of `among`, and was together since then; 0 when there is none.
   ServerSet majority_since(ServerSet among, NodeId with, TrueTime since) const;
 
@@ -61,6 +68,7 @@ class Health {
   std::vector<TrueTime> open_;      // by pair, the same
   std::vector<TrueTime> reliable_;  // by pair, the same
   std::vector<bool> runs_;          // by server: up and not standing still
+  std::vector<TrueTime> prompt_;    // by server: since when its disk is prompt
 };
 
 }  // namespace simulator::checkers

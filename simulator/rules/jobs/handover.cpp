@@ -1,6 +1,8 @@
 // HANDOVER: a stopping allocation holds its memory until its tasks have exited, and its replacement starts only after
 // that. Neither rule applies if the allocation's node was unresponsive, because the servers cannot wait for such a
-// node.
+// node. For an impaired node, they wait only as long as a stop takes.
+
+#include <algorithm>
 
 #include <fmt/format.h>
 
@@ -10,6 +12,16 @@
 
 namespace simulator::promises {
 namespace {
+
+bool is_overdue_on_impaired_node(const Moment& moment, const model::Allocation& alloc) {
+  const auto node = moment.state.node(alloc.node_id);
+  if (node == nullptr || node->impairment.empty() || !alloc.server_terminal()) return false;
+  const model::TaskGroup& group = spec_of(alloc);
+  return std::ranges::all_of(group.tasks, [&](const model::Task& task) {
+    const Duration delay = group.shutdown_delay.value_or(Duration{}) + task.shutdown_delay;
+    return moment.now - WallTime{alloc.modify_time} >= delay + task.kill_timeout.value_or(std::chrono::seconds(5));
+  });
+}
 
 class Handover final : public Promise {
  public:
@@ -31,7 +43,8 @@ class Handover final : public Promise {
       // A client has to believe a plugin that reports the exit of a task.
       if (owner->client_terminal() && moment.hosts.plugin_faults(*owner) == Hosts::PluginFaults::lied) continue;
       const bool has_failed = owner->client_status == model::ClientStatus::failed;
-      if (owner->id == predecessor && !past_.silent_since(owner->node_id) && !has_failed)
+      if (owner->id == predecessor && !past_.silent_since(owner->node_id) && !has_failed &&
+          !excused("an impaired node is overdue with a stop", is_overdue_on_impaired_node(moment, *owner)))
         return fmt::format("{} starts on {} while its predecessor {} still runs on {}", title_of(*alloc),
                            alloc->node_name, title_of(*owner), owner->node_name);
       if (owner->node_id == alloc->node_id) memory += memory_of_task(*owner, other.task);

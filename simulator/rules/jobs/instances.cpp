@@ -34,6 +34,7 @@ class Instances final : public Promise {
     for (const auto& [before, after] : change.allocs) {
       if (before != nullptr || is_per_node(*after->job)) continue;
       const model::Allocation& placed = *after;
+      note_late_placement(change, placed);
       if (!change.was_right([&](const State& state) { return may_have_its_index(state, placed); }))
         return fmt::format("{} is placed with a new index above its group's count", title_of(placed));
       if (!seen.emplace(placed.task_group, is_canary(placed)).second) continue;
@@ -97,6 +98,19 @@ class Instances final : public Promise {
     for (const Alloc& alloc : allocs)
       if (!alloc->server_terminal() && !is_on_trial(state, *alloc)) names.insert(alloc->name);
     earlier_instances_[group_version(job, spec)] = std::ssize(names);
+  }
+
+  // A plan for the earlier version may be committed after the new one is registered. Its instances are earlier ones.
+  void note_late_placement(const Change& change, const model::Allocation& placed) {
+    const auto job = change.after.job(placed.namespace_, placed.job_id);
+    if (job == nullptr || job->job_modify_index <= change.oldest_index || is_canary(placed)) return;
+    const Group group = group_in(change.after, placed);
+    if (group.spec == nullptr) return;
+    const auto known = earlier_instances_.find(group_version(*job, *group.spec));
+    if (known == earlier_instances_.end()) return;
+    const std::int64_t at_registration = known->second;
+    note_instances(change.after, *job, *group.spec, group.allocs);
+    known->second = std::max(known->second, at_registration);
   }
 
   static bool may_stand_in(const State& state, const Group& group, const model::Allocation& alloc) {

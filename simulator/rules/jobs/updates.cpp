@@ -171,6 +171,18 @@ class Updates final : public Promise {
     return alloc != nullptr && is_per_node(*alloc->job) && alloc->next_allocation.empty() && alloc->server_terminal();
   }
 
+  // A system job that was only scaled needs no second promotion to reach the nodes that had no room for it.
+  static bool repeats_stable_version(const State& state, const model::Allocation& alloc) {
+    const model::Job& job = *alloc.job;
+    bool repeats = false;
+    state.job_versions(job.namespace_, job.id, [&](const auto& earlier) {
+      repeats = earlier->stable && earlier->version < job.version && earlier->find_group(alloc.task_group) != nullptr &&
+                update_between(*earlier, job, alloc.task_group) != Update::destructive;
+      return !repeats;
+    });
+    return repeats && job.stable && is_per_node(job);
+  }
+
   Wrong judge_pace(const Change& change, const State& state, const Allocs& successors) const {
     const model::Allocation& first = *successors.front();
     Allocs updates;  // the successors that replace a live allocation that is not a canary
@@ -189,7 +201,8 @@ class Updates final : public Promise {
     const bool is_proven = status == model::DeploymentStatus::successful;
     if (!is_proven && update.deployment_id.empty()) return "without a deployment";
     const bool has_begun = deployment != nullptr && deployment->task_groups.contains(first.task_group);
-    const bool needs_promotion = has_begun ? awaits_promotion(*deployment, first.task_group) : strategy.canary > 0;
+    const bool needs_promotion = has_begun ? awaits_promotion(*deployment, first.task_group)
+                                           : strategy.canary > 0 && !repeats_stable_version(state, update);
     const Alloc previous = state.alloc(update.previous_allocation);
     const bool is_only_renamed = previous->name != update.name &&
                                  update_between(*previous->job, *update.job, update.task_group) == Update::in_place;

@@ -40,11 +40,24 @@ void Steady::note_transfer(const Sight& sight) {
                        sight.raft.configuration()};
 }
 
+// The target leads only after it and a majority have stored their votes. An idle leader cannot know their disks.
+bool Steady::has_prompt_disks(const Transfer& transfer, TrueTime since) const {
+  std::size_t prompt = 0;
+  for (NodeId server = 0; server < ids_.size(); ++server) {
+    const bool is_prompt = health_.disk_prompt_since(server, since);
+    if (!is_prompt && ids_[server] == transfer.to) return false;
+    if (is_prompt && transfer.configuration.is_voter(ids_[server]) && health_.well_since(server, since)) ++prompt;
+  }
+  return 2 * prompt > transfer.configuration.voters();
+}
+
 bool Steady::could_succeed(const Transfer& transfer) const {
   const TrueTime since = std::max(transfer.at, TrueTime{} + calm) - calm;
   const auto target = std::find(ids_.begin(), ids_.end(), transfer.to);
   return target != ids_.end() && in_core(transfer.configuration, transfer.from, since) &&
-         health_.meet_since(static_cast<NodeId>(transfer.from), static_cast<NodeId>(target - ids_.begin()), since);
+         health_.meet_since(static_cast<NodeId>(transfer.from), static_cast<NodeId>(target - ids_.begin()), since) &&
+         !excused("a slow disk delays the votes",
+                  !has_prompt_disks(transfer, std::max(since, transfer.at - transfer.most)));
 }
 
 // Somebody has begun to lead while a leadership is being handed over.

@@ -46,6 +46,7 @@ class Steady final : public Checker {
   /// Whether the server has been together with a majority of the voters since then.
   bool in_core(const core::raft::Configuration& configuration, std::size_t server, TrueTime since) const;
   bool has_reliable_majority(const Sight& sight) const;
+  bool has_prompt_disks(const Transfer& transfer, TrueTime since) const;
   bool could_succeed(const Transfer& transfer) const;
 
   const Health& health_;
