@@ -27,8 +27,12 @@ namespace {
 std::string shipped_scenarios() {
   std::error_code ignored;
   const auto folder = std::filesystem::read_symlink("/proc/self/exe", ignored).parent_path();
-  for (const char* const path : {"../share/nomad/scenarios", "../../../scenarios"})
-    if (std::filesystem::exists(folder / path / "generated.yaml", ignored)) return (folder / path).lexically_normal();
+  for (const char* const path : {"../share/nomad/scenarios", "../../../scenarios"}) {
+    const auto found = (folder / path).lexically_normal();
+    // Replay files contain this path, and those of a checkout get committed.
+    if (std::filesystem::exists(found / "generated.yaml", ignored))
+      return std::filesystem::equivalent(found, "scenarios", ignored) ? "scenarios" : found;
+  }
   return std::filesystem::exists("scenarios/generated.yaml", ignored) ? "scenarios" : "";
 }
 
@@ -104,7 +108,7 @@ class Hunter {
            (failures_.empty() || !settings_.stop_at_first)) {
       const search::TimeShares::Batch batch = shares_.next(settings_.cluster ? 10 : 0.5);
       guard.unlock();
-      const search::Hunted hunted = play(batch);
+      const search::Hunted hunted = play(batch, settings_.time - elapsed());
       guard.lock();
       if (total_.error.empty()) total_.error = hunted.error;
       search::Tally& tally = total_.tallies[batch.subject];
@@ -113,25 +117,34 @@ class Hunter {
       shares_.finish(batch, hunted.tallies[0].run_seconds, tally.features.size() > known);
       total_.wall_seconds = std::chrono::duration<double>(elapsed()).count();
       if (!settings_.quiet) progress_.show(total_, tally.scenario);
-      for (const search::Group& group : hunted.groups) {
-        Saved& saved = failures_[search::cause_of(group.first)];
-        if (saved.count == per_cause_) continue;
-        ++saved.count;
-        guard.unlock();
-        const std::string text = keep(subjects_[batch.subject], group.first.result);
-        guard.lock();
-        progress_.clear();
-        fmt::print("{}", text);
-        saved.reports += text;
-        std::fflush(stdout);
-      }
+      for (const search::Group& group : hunted.groups) save(guard, batch, group);
     }
   }
 
-  search::Hunted play(const search::TimeShares::Batch& batch) const {
+  // A group has only its first failure, so the rest of the batch is played again to find the next one.
+  void save(std::unique_lock<std::mutex>& guard, search::TimeShares::Batch batch, const search::Group& group) {
+    const std::string cause = search::cause_of(group.first);
+    Saved& saved = failures_[cause];
+    if (saved.count == per_cause_) return;
+    const bool wants_more = ++saved.count < per_cause_ && group.count > 1;
+    guard.unlock();
+    const std::string text = keep(subjects_[batch.subject], group.first.result);
+    batch.first_round += group.first.round + 1;
+    batch.rounds -= group.first.round + 1;
+    const search::Hunted rest = wants_more ? play(batch, std::chrono::minutes(1)) : search::Hunted{};
+    guard.lock();
+    progress_.clear();
+    fmt::print("{}", text);
+    std::fflush(stdout);
+    saved.reports += text;
+    for (const search::Group& next : rest.groups)
+      if (search::cause_of(next.first) == cause) save(guard, batch, next);
+  }
+
+  search::Hunted play(const search::TimeShares::Batch& batch, core::Duration time) const {
     const search::HuntOptions options{.first_seed = settings_.seed[0] + batch.first_round,
                                       .seeds = batch.rounds,
-                                      .time = settings_.time - elapsed(),
+                                      .time = time,
                                       .guided = false,
                                       .block = batch.rounds,
                                       .keep_going = true,

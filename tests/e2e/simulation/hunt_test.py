@@ -48,6 +48,10 @@ class HuntTest(support.TestCase):
         saved, = glob.glob(os.path.join(self.folder, "*.replay*"))
         self.assertIn("EXPECT", self.simulate("replay", saved, code=1))
 
+    def test_on_request_each_failing_seed_is_saved(self):
+        self.hunt(self.write("failing.yaml", FAILING), *"--per-cause 4 --jobs 1 --time 5s --shrink-time 0s".split(), code=1)
+        self.assertEqual(sorted(glob.glob("*.replay", root_dir=self.folder)), [f"failing-EXPECT-{n}.replay" for n in range(1, 5)])
+
     def test_an_installed_program_finds_its_scenarios_and_names_idle_rules(self):
         for folder in ("bin", "share/nomad/scenarios"):
             os.makedirs(os.path.join(self.folder, folder))
