@@ -74,7 +74,10 @@ std::optional<Problem> unplaced_problem(const Call& call, ClusterFacts& cluster,
   if (const model::Node* const node = metric ? suitable_withdrawn_node(job, group, cluster) : nullptr) {
     out.cause += fmt::format(" Node \"{}\" meets its constraints, but {}.", node->name,
                              node->drain_strategy ? "is draining" : "was drained or marked ineligible");
-    out.facts.advice = "Make that node eligible again, or add one like it.";
+    out.facts.advice = metric->volume_waits.empty()
+                           ? "Make that node eligible again, or add one like it."
+                           : "Make the volume's node eligible again. To start without its data, run `nomad volume "
+                             "claim delete`.";
     out.node_id = node->id;
     out.node_name = node->name;
   }
