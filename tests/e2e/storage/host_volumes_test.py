@@ -190,6 +190,18 @@ class HostVolumesTest(volumes.TestCase):
         self.assertEqual(agent.request("DELETE", "/v1/job/db?purge=true").json()["EvalID"], "")
         self.assertEqual(agent.read("/v1/volumes/claims"), [])
 
+    def test_a_wait_for_an_ineligible_node_names_the_claim_as_a_way_out(self):
+        agent = self.dev_agent()
+        self.create(agent, spec())
+        text = volumes.writer("db", SINGLE + "sticky = true")
+        self.run_job(agent, "db", text)
+        node_id = agent.running("db")[0]["NodeID"]
+        self.ok(agent, "job", "stop", "-detach", "db")
+        agent.in_state("db", "complete")
+        self.ok(agent, "node", "eligibility", "-disable", node_id)
+        self.run_job(agent, "db", text)
+        wait_until(lambda: "volume claim delete" in agent.nomad("operator", "problems")[1], "the advice names the claim")
+
     @support.default_shape_only("bootstraps ACLs itself")
     def test_jobs_need_the_right_to_mount(self):
         agent = self.agent("dev", "acl { enabled = true }", dev=True).start().answers()
