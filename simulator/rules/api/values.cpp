@@ -83,6 +83,7 @@ json::array ordered_like(const json::value& found, json::array patterns) {
   return patterns;
 }
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): the signature is released
 std::string lower_case(std::string text) { return core::base::lower_case(text); }
 
 std::uint64_t number_in(std::string_view text) {
