@@ -123,7 +123,11 @@ struct ServiceHistory : WebJob {
     }
     RC_ASSERT(std::ssize(regular) - stand_ins <= allowed_count);
     RC_ASSERT(serving + stand_ins <= allowed_count);
-    instances = static_cast<int>(regular.size());
+    // An instance on a silent node keeps its index, and gets a replacement beside its stand-in.
+    std::set<std::int32_t> held = regular;
+    for (const Alloc& alloc : world.live("web"))
+      if (alloc->client_status == ClientStatus::unknown && alloc->index() < allowed_count) held.insert(alloc->index());
+    instances = static_cast<int>(held.size());
     RC_ASSERT(std::ssize(canaries) <= group().update->canary);
     if (!unpromoted) return;
     // Before the promotion, no allocation is stopped for the update.
