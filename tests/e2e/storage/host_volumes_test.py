@@ -174,7 +174,7 @@ class HostVolumesTest(volumes.TestCase):
         self.ok(agent, "volume", "delete", "-type", "host", "-force", own["ID"])
 
     def test_a_claim_outlives_the_collection_of_its_job_until_a_purge(self):
-        agent = self.dev_agent()
+        agent = self.dev_agent(management=True)
         self.create(agent, spec())
         self.run_job(agent, "db", volumes.writer("db", SINGLE + "sticky = true"))
         agent.running("db")
