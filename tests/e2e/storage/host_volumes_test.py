@@ -175,7 +175,7 @@ class HostVolumesTest(volumes.TestCase):
 
     def test_a_claim_outlives_the_collection_of_its_job_until_a_purge(self):
         agent = self.dev_agent(management=True)
-        self.create(agent, spec())
+        self.create(agent, spec(on_eligible_nodes(agent)))
         self.run_job(agent, "db", volumes.writer("db", SINGLE + "sticky = true"))
         agent.running("db")
         self.ok(agent, "job", "stop", "-detach", "db")
@@ -192,7 +192,7 @@ class HostVolumesTest(volumes.TestCase):
 
     def test_a_wait_for_an_ineligible_node_names_the_claim_as_a_way_out(self):
         agent = self.dev_agent()
-        self.create(agent, spec())
+        self.create(agent, spec(on_eligible_nodes(agent)))
         text = volumes.writer("db", SINGLE + "sticky = true")
         self.run_job(agent, "db", text)
         node_id = agent.running("db")[0]["NodeID"]
