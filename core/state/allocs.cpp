@@ -27,7 +27,7 @@ void merge_health(model::Allocation& alloc, const model::Allocation& reported, s
   alloc.deployment_status->modify_index = index;
 }
 
-// Every report repeats the allocation's services, which must not undo a deletion. A restart registers them anew.
+// Every report repeats the allocation's services, which must not undo a deletion. A restart registers them again.
 void keep_deleted_services(model::Allocation& alloc, const model::Allocation& before) {
   const auto restarts_of = [](const model::Allocation& one) {
     std::uint64_t sum = 0;

@@ -355,7 +355,7 @@ BOOST_DESCRIBE_STRUCT(UpdateRebalance, (), (rebalance_id, moves, status, descrip
 BOOST_DESCRIBE_STRUCT(GateChange, (), (namespace_, job_id, gate_index, stage, description, eval))
 BOOST_DESCRIBE_STRUCT(ChangeGates, (), (changes, time))
 
-/// Takes a service instance out of the catalog until its client registers it anew, a task of its allocation restarts,
+/// Takes a service instance out of the catalog until its client registers it again, a task of its allocation restarts,
 /// or the allocation gets another job version. Level 6.
 struct DeleteServiceRegistration {
   std::string alloc_id;
