@@ -62,6 +62,14 @@ def spelled(type_: cindex.Type) -> str:
     return re.sub(r"std::basic_(string(?:_view)?)<char>", r"std::\1", text)
 
 
+def with_public_bases(type_: cindex.Type) -> Iterator[cindex.Type]:
+    """A class still converts to its old base if a new one is put between them."""
+    yield type_
+    for member in type_.get_canonical().get_declaration().get_children():
+        if member.kind == Kind.CXX_BASE_SPECIFIER and member.access_specifier == AccessSpecifier.PUBLIC:
+            yield from with_public_bases(member.type)
+
+
 def qualifier(scope: Cursor) -> str:
     return "" if scope.kind == Kind.TRANSLATION_UNIT else f"{qualifier(scope.semantic_parent)}{scope.spelling}::"
 
@@ -236,8 +244,9 @@ class Reader:
             if member.is_pure_virtual_method():
                 self.add(name, f"requires {member.spelling}{[*signatures(member)][-1]}", header)
             if member.kind == Kind.CXX_BASE_SPECIFIER and member.access_specifier == AccessSpecifier.PUBLIC:
-                for what in type_facts("base", member.type):
-                    self.add(name, what, header)
+                for base in with_public_bases(member.type):
+                    for what in type_facts("base", base):
+                        self.add(name, what, header)
             else:
                 self.read(member, f"{name}::", header)
 

@@ -109,6 +109,7 @@ class ComparisonTest(unittest.TestCase):
             ("S", "struct S { int a, b; };", "struct S { int a, c, b; };"),
             ("S", "struct S { virtual void f() = 0; };", "struct S { virtual void f() = 0; virtual void g() = 0; };"),
             ("S", "struct B {}; struct S : B {};", "struct B {}; struct S {};"),
+            ("S", "struct B {}; struct S : B {};", "struct B {}; class M : B {}; struct S : M {};"),
             ("S::(constructor)", "class S { int a; };", "class S { int a; public: S(int){} };"),
             ("S::f", "struct S { void f(){} };", "struct S { protected: void f(){} };"),
             ("S::f", "struct S { virtual void f(){} };", "struct S { virtual void f(int = 0){} };"),
