@@ -7,12 +7,12 @@
 
 namespace core::server {
 
-/// Calls `visit` with the job key of each job that is affected by a changed job, allocation, evaluation, deployment or
-/// node. A key may be repeated.
+/// Calls `visit` with the key of each job that is affected by a changed job, summary, allocation, evaluation,
+/// deployment or node. A key may be repeated.
 inline void visit_touched_jobs(const state::State& state, const state::Touched& row,
                                base::FunctionRef<void(std::string_view)> visit) {
   constexpr std::string_view of_job = "job:";  // see core/state/watch.hpp
-  if (row.table == state::Table::jobs) {
+  if (row.table == state::Table::jobs || row.table == state::Table::job_summaries) {
     visit(row.key);
   } else if (row.table == state::Table::allocs || row.table == state::Table::evals) {
     if (row.key.starts_with(of_job)) visit(std::string_view(row.key).substr(of_job.size()));

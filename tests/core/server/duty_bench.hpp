@@ -19,6 +19,7 @@ class DutyBench final : public core::server::Leader {
 
   core::Now now() const { return {instant_, world.now}; }
   core::server::Config& settings() { return config_; }
+  core::server::Effects& effects() { return effects_; }
   void begin() { duty.begin(now(), effects_); }
   /// Applies a command and notifies the duty.
   std::string apply(const state::Command& command) {
