@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/core/server/duty_bench.hpp"
+#include "tests/core/server/decision_table.hpp"
 
 namespace {
 using namespace tests;
@@ -50,6 +50,31 @@ struct OpenHandover : testing::Test {
     EXPECT_EQ(bench.duty.deadline(), core::Instant::never());
   }
 };
+
+TEST_F(OpenHandover, Decides) {
+  const auto evaluated = [&] {
+    report(next_id, true);
+    world.new_eval("web", model::EvalTrigger::alloc_stop);
+  };
+  const auto drained = [&] {
+    world.apply(state::DrainNode{.node_id = "n0", .drain = model::DrainStrategy{}, .meta = {}});
+    report(next_id, false);
+  };
+  expect_decisions<core::server::HandoverWatch>(
+      world, {
+                 {"the replacement is starting", {}, ""},
+                 {"it is healthy", [&] { report(next_id, true); }, "evaluate web (alloc-stop)"},
+                 {"an evaluation will see that", evaluated, ""},
+                 {"that evaluation is a minute old",
+                  [&] {
+                    evaluated();
+                    world.now = world.now + 61s;
+                  },
+                  "evaluate web (alloc-stop)"},
+                 {"it is unhealthy", [&] { report(next_id, false); }, "stay 1, evaluate web (alloc-stop)"},
+                 {"it is unhealthy, but a drain needs the node", drained, ""},
+             });
+}
 
 TEST_F(OpenHandover, IsFinishedEvenIfTheFirstProposalFails) {
   report(next_id, true);
