@@ -5,7 +5,7 @@
 
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/pacing.hpp"
-#include "tests/core/server/duty_bench.hpp"
+#include "tests/core/server/decision_table.hpp"
 
 namespace {
 using namespace tests;
@@ -51,6 +51,16 @@ struct InTurns : testing::Test {
     return out;
   }
 };
+
+TEST_F(InTurns, Decides) {
+  using core::server::RollingRestarts;
+  begin_roll(2);
+  const auto stop = [&] { world.apply(state::DeregisterJob{"default", "web", false, std::nullopt, world.now}); };
+  expect_decisions<RollingRestarts>(world, {{"all ask", {}, "give turn 2"}, {"the job is stopped", stop, ""}});
+  ASSERT_EQ(look(), "TT..");
+  const auto lose = [&] { world.set_status(world.state.alloc(ids[0])->node_id, model::NodeStatus::disconnected); };
+  expect_decisions<RollingRestarts>(world, {{"two have turns", {}, ""}, {"one's node is silent", lose, "end turn 1"}});
+}
 
 TEST_F(InTurns, PassesTheTurnOnAfterMinHealthyTimeAndThenRests) {
   begin_roll(2);
