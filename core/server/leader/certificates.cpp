@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+
 #include "core/crypto/seal.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/trust/authority.hpp"
@@ -9,9 +10,9 @@
 namespace core::server {
 namespace {
 
-// Signing takes milliseconds on the event loop, so a new CA reaches at most 20 machines a second.
+constexpr std::string_view certificates_key = "trust";
+// Signing takes milliseconds on the event loop. With the gathering window, a new CA reaches 20 machines a second.
 constexpr std::size_t renewals_per_write = 5;
-constexpr Duration certificates_pause = 250ms;
 // Time for the agents to fetch their new certificates. An agent that misses it is still known by its key.
 constexpr Duration retirement_delay = 5s;
 constexpr Duration expired_token_kept = 24h;  // so that its user is told what is wrong
@@ -34,71 +35,70 @@ state::DeregisterNodes purge_of_strangers(Leader& leader, const model::ClusterTr
   return out;
 }
 
+std::string certificate_secret(Leader& leader) {
+  const std::string salt = leader.rng().uuid();
+  return crypto::derive(leader.config().keyring.secret.data + salt, salt, "certificate", crypto::key_bytes);
+}
+
 }  // namespace
 
-void Certificates::begin(Now now, Effects& /*effects*/) {
-  changed_at_ = now.instant;
-  if (trust::trust_of(leader_.state()) != nullptr || leader_.config().founders != nullptr) look_at_ = now.instant;
+void Certificates::all_keys(VisitKey visit) {
+  if (trust::trust_of(state()) != nullptr || leader().config().founders != nullptr) visit(certificates_key);
 }
 
-void Certificates::applied(Now now, const state::Command& command, const state::Applied& /*result*/,
-                           Effects& /*effects*/) {
-  if (base::holds_alternative<state::SetClusterTrust>(command)) look_at_ = now.instant;
+void Certificates::keys_of(const state::Touched& row, VisitKey visit) {
+  using enum state::Table;
+  if (row.table == cluster_trust || row.table == cluster_members || row.table == join_tokens || row.table == nodes)
+    all_keys(visit);
 }
 
-void Certificates::wake(Now now, Effects& effects) {
-  if (now.instant < deadline()) return;
-  look_at_ = now.instant + longest_wait;
-  std::optional<state::Command> command;
-  if (const auto trust = trust::trust_of(leader_.state()))
-    command = next_change(now, *trust);
-  else if (leader_.config().founders != nullptr)
-    command = *leader_.config().founders;
-  if (!command) return;
-  is_writing_ = true;
-  const auto written = [this](Now at, const Outcome&, Effects&) {
-    is_writing_ = false;
-    look_at_ = at.instant + certificates_pause;
+Decision Certificates::decide(Now now, const std::string& /*key*/, Memory& memory) {
+  const auto stored = trust::trust_of(state());
+  if (stored == nullptr) return {.commands = {*leader().config().founders}};
+  model::ClusterTrust trust = *stored;
+  Decision out;
+  const auto has_come = [&](WallTime time) {
+    if (time > now.wall) out.set_alarm(time);
+    return time <= now.wall;
   };
-  leader_.propose(now, std::move(*command), {.then = written}, effects);
-}
-
-std::string Certificates::new_secret() {
-  const std::string salt = leader_.rng().uuid();
-  return crypto::derive(leader_.config().keyring.secret.data + salt, salt, "certificate", crypto::key_bytes);
-}
-
-std::optional<state::Command> Certificates::next_change(Now now, model::ClusterTrust trust) {
-  const std::uint64_t generation = trust.authorities.back().generation;
-  if (now.wall - trust.authorities.back().create_time > trust::authority_replaced_after) {
-    trust::add_authority(trust, new_secret(), now.wall);
-    return state::SetClusterTrust{std::move(trust)};
+  if (has_come(trust.authorities.back().create_time + trust::authority_replaced_after)) {
+    trust::add_authority(trust, certificate_secret(leader()), now.wall);
+    return {.commands = {state::SetClusterTrust{std::move(trust)}}};
   }
-  look_at_ = std::min(look_at_, now.instant + trust.certificate_ttl / 20);
+
+  auto& retire_at = memory.as<std::optional<Instant>>();
   state::RenewCertificates renewal;
-  leader_.state().rows<state::ClusterMembers>("", [&](const state::Ref<model::ClusterMember>& row) {
-    if (row->generation != generation) changed_at_ = now.instant;
-    if (row->generation == generation && now.wall < row->renew_time) return true;
+  state().rows<state::ClusterMembers>("", [&](const state::Ref<model::ClusterMember>& row) {
+    if (row->generation != trust.authorities.back().generation)
+      retire_at.reset();
+    else if (!has_come(row->renew_time))
+      return true;
     model::ClusterMember member = *row;
-    if (trust::certify(trust, member, new_secret(), now.wall)) renewal.members.push_back(std::move(member));
+    if (trust::certify(trust, member, certificate_secret(leader()), now.wall))
+      renewal.members.push_back(std::move(member));
+    else
+      out.again = now.instant + longest_wait;
     return renewal.members.size() < renewals_per_write;
   });
-  if (!renewal.members.empty()) return renewal;
+  if (!renewal.members.empty()) return {.commands = {std::move(renewal)}};
 
   if (std::ranges::count(trust.authorities, false, &model::CertificateAuthority::retired) > 1) {
-    look_at_ = std::min(look_at_, changed_at_ + retirement_delay);
-    if (now.instant < changed_at_ + retirement_delay) return std::nullopt;
+    if (!retire_at) retire_at = now.instant + retirement_delay;
+    out.again = *retire_at;
+    if (now.instant < *retire_at) return out;
     trust::retire_old_authorities(trust);
-    return state::SetClusterTrust{std::move(trust)};
+    return {.commands = {state::SetClusterTrust{std::move(trust)}}};
   }
-  if (auto purge = purge_of_strangers(leader_, trust, now); !purge.node_ids.empty()) return purge;
+  retire_at.reset();
+  if (auto purge = purge_of_strangers(leader(), trust, now); !purge.node_ids.empty())
+    return {.commands = {std::move(purge)}};
   state::DeleteRows expired{{}, now.wall};
-  leader_.state().rows<state::JoinTokens>("", [&](const state::Ref<model::JoinToken>& token) {
-    if (token->expiration_time + expired_token_kept < now.wall) expired.rows.push_back({state::JoinTokenRecord{token}});
+  state().rows<state::JoinTokens>("", [&](const state::Ref<model::JoinToken>& token) {
+    if (has_come(token->expiration_time + expired_token_kept)) expired.rows.push_back({state::JoinTokenRecord{token}});
     return true;
   });
-  if (expired.rows.empty()) return std::nullopt;
-  return expired;
+  if (!expired.rows.empty()) out.commands.emplace_back(std::move(expired));
+  return out;
 }
 
 }  // namespace core::server

@@ -1,27 +1,19 @@
 // Renews the certificates of a managed cluster's members, replaces and retires its CAs, and deletes old join tokens.
 #pragma once
 
-#include "core/server/leader/duty.hpp"
+#include "core/server/leader/reconciler.hpp"
 
 namespace core::server {
 
-class Certificates : public Duty {
+/// It has one key.
+class Certificates : public Reconciler {
  public:
-  explicit Certificates(Leader& leader) : leader_(leader) {}
-
-  void begin(Now now, Effects& effects) override;
-  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
-  void wake(Now now, Effects& effects) override;
-  Instant deadline() const override { return is_writing_ ? Instant::never() : look_at_; }
+  explicit Certificates(Leader& leader) : Reconciler(leader, {}) {}
 
  private:
-  std::optional<state::Command> next_change(Now now, model::ClusterTrust trust);
-  std::string new_secret();
-
-  Leader& leader_;
-  Instant look_at_ = Instant::never();
-  Instant changed_at_;  // when a member was last seen with an old CA's certificate
-  bool is_writing_ = false;
+  void all_keys(VisitKey visit) override;
+  void keys_of(const state::Touched& row, VisitKey visit) override;
+  Decision decide(Now now, const std::string& key, Memory& memory) override;
 };
 
 }  // namespace core::server
