@@ -3,48 +3,22 @@
 // exited, or at its deadline if the node is unreachable.
 #pragma once
 
-#include <map>
-#include <set>
-#include <string>
-#include <utility>
-#include <vector>
-
-#include "core/server/leader/duty.hpp"
+#include "core/server/leader/reconciler.hpp"
 
 namespace core::server {
 
-class Drains : public Duty {
+/// A job's key marks its allocations for migration, and a node's ID completes its drain.
+class Drains : public Reconciler {
  public:
-  explicit Drains(Leader& leader) : leader_(leader) {}
-
-  void begin(Now now, Effects& effects) override;
-  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
-  void wake(Now now, Effects& effects) override;
-  Instant deadline() const override { return proposing_ ? Instant::never() : look_at_; }
+  explicit Drains(Leader& leader) : Reconciler(leader, {}) {}
 
  private:
-  using JobKey = std::pair<std::string, std::string>;  // namespace and id
-  struct Moves {
-    state::UpdateDesiredTransition command;
-    std::map<JobKey, state::Ref<model::Job>> jobs;
-    void add(const model::Allocation& alloc);
-  };
+  void all_keys(VisitKey visit) override;
+  void keys_of(const state::Touched& row, VisitKey visit) override;
+  Decision decide(Now now, const std::string& key, Memory& memory) override;
 
-  /// Collects the allocations to migrate off the node. Returns true if its drain is complete.
-  bool look(Now now, const model::Node& node, Moves& moves, std::set<JobKey>& services);
-  void move(const model::Allocation& alloc, bool late, Moves& moves);
-  void move_some(const JobKey& job, Moves& moves) const;
-  void propose_moves(Now now, Moves moves, Effects& effects);
-  void end_drain(Now now, const model::Node& node, bool late, Effects& effects);
-  void propose(Now now, state::Command command, Effects& effects);
-
-  Leader& leader_;
-  std::set<std::string> draining_;  // node IDs
-  std::set<std::string> forced_;    // allocations forced off at the deadline
-  Instant look_at_ = Instant::never();
-  int proposing_ = 0;  // number of pending proposals; the next check waits for them
-  /// The keys of services that had nothing to move, and have not changed since. No node has changed either.
-  std::set<std::string> waiting_;
+  Decision decide_node(Now now, const std::string& id) const;
+  Decision decide_job(Now now, const std::string& key) const;
 };
 
 }  // namespace core::server

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/core/server/duty_bench.hpp"
+#include "tests/core/server/decision_table.hpp"
 
 namespace {
 using namespace tests;
@@ -40,6 +40,103 @@ struct Draining : testing::Test {
                                  [](const auto& one) { return one->desired_transition.migrate == true; });
   }
 };
+
+TEST_F(Draining, Decides) {
+  using core::server::Drains;
+  const auto start = [&](core::Duration deadline, bool ignore_system_jobs = false) {
+    const model::DrainStrategy strategy{deadline, ignore_system_jobs, world.now + deadline, world.now};
+    world.apply(state::DrainNode{.node_id = "n0", .drain = strategy, .meta = {}});
+  };
+  const auto run = [&](const char* type) {
+    model::Job job = make_job(type, type == std::string_view("system") ? 1 : 2);
+    job.type = type;
+    run_healthy(job);
+  };
+  const auto mark_all = [&] {
+    state::UpdateDesiredTransition command{{}, {}, world.now};
+    for (const auto& alloc : world.live("service")) command.transitions[alloc->id].migrate = true;
+    world.apply(command);
+    world.new_eval("service", model::EvalTrigger::node_drain);
+  };
+  const auto silence = [&] { world.set_status("n0", model::NodeStatus::disconnected); };
+  const auto after_deadline = [&] { world.now = world.now + 2h; };
+  expect_decisions<Drains>(world,
+                           {
+                               {"no drain", [&] { run("service"); }, ""},
+                               {"an empty node", [&] { start(1h); }, "end drain of n0"},
+                               {"a service",
+                                [&] {
+                                  run("service");
+                                  start(1h);
+                                },
+                                "migrate 1, evaluate service (node-drain)"},
+                               {"a service, by force",
+                                [&] {
+                                  run("service");
+                                  start(-1s);
+                                },
+                                "migrate 2, evaluate service (node-drain)"},
+                               {"batch and system jobs",
+                                [&] {
+                                  run("batch");
+                                  run("system");
+                                  start(1h);
+                                },
+                                ""},
+                               {"the same, after the deadline",
+                                [&] {
+                                  run("batch");
+                                  run("system");
+                                  start(1h);
+                                  after_deadline();
+                                },
+                                "migrate 2, evaluate batch (node-drain); migrate 1, evaluate system (node-drain)"},
+                               {"only a system job",
+                                [&] {
+                                  run("system");
+                                  start(1h);
+                                },
+                                "migrate 1, evaluate system (node-drain)"},
+                               {"only a system job that is ignored",
+                                [&] {
+                                  run("system");
+                                  start(1h, true);
+                                },
+                                "end drain of n0"},
+                               {"marked allocations wait for room",
+                                [&] {
+                                  run("service");
+                                  start(1h);
+                                  mark_all();
+                                },
+                                ""},
+                               {"the same, after the deadline",
+                                [&] {
+                                  run("service");
+                                  start(1h);
+                                  mark_all();
+                                  after_deadline();
+                                },
+                                "migrate 2, evaluate service (node-drain)"},
+                               {"they were evaluated after it",
+                                [&] {
+                                  run("service");
+                                  start(1h);
+                                  after_deadline();
+                                  mark_all();
+                                },
+                                ""},
+                               {"the same, on a silent node",
+                                [&] {
+                                  run("service");
+                                  start(1h);
+                                  silence();
+                                  after_deadline();
+                                  mark_all();
+                                },
+                                "end drain of n0"},
+                           });
+}
 
 TEST_F(Draining, MovesTheNextOneWhenTheReplacementIsHealthy) {
   run_healthy(make_job("web", 3));
@@ -160,11 +257,10 @@ TEST_F(Draining, EndsAtItsDeadlineOnADisconnectedNodeAfterAllIsMarked) {
   run_healthy(make_job("web", 3));
   drain();
   world.set_status("n0", model::NodeStatus::disconnected);
-  bench.wait(1h);
-  ASSERT_EQ(bench.proposed.size(), 2U);
-  EXPECT_TRUE(core::base::holds_alternative<state::UpdateDesiredTransition>(bench.proposed[0].first));
-  bench.commit();
+  look(1h);
   EXPECT_EQ(marked("web"), 3);
+  EXPECT_TRUE(world.state.node("n0")->drain_strategy);
+  look();
   EXPECT_FALSE(world.state.node("n0")->drain_strategy);
 }
 
