@@ -1,6 +1,7 @@
 #include "core/server/leader/rebalancing.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -10,7 +11,6 @@
 #include "core/model/serving.hpp"
 #include "core/scheduler/pacing.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
-#include "core/server/leader/touched_job.hpp"
 
 namespace core::server {
 namespace {
@@ -18,6 +18,12 @@ namespace {
 using model::MoveStatus;
 
 constexpr Duration usual_move_timeout = 5min;
+
+/// The timeouts of the moves that wait for an allocation to serve, by position.
+struct MoveTimeouts {
+  std::string rebalance_id;
+  std::map<std::size_t, Instant> until;
+};
 
 /// What the jobs share during one look at the rebalance.
 struct RebalanceLook {
@@ -163,83 +169,75 @@ class JobMoves {
   bool is_moving_ = false;
 };
 
-}  // namespace
-
-void Rebalancing::begin(Now now, Effects&) {
-  moves_.clear();
-  timeouts_.clear();
-  const auto rebalance = leader_.state().row<state::Rebalances>(state::Rebalances::latest);
-  if (rebalance == nullptr || !rebalance->is_running()) return;
-  for (std::size_t at = 0; at < rebalance->moves.size(); ++at)
-    moves_[state::job_key(rebalance->moves[at].namespace_, rebalance->moves[at].job_id)].push_back(at);
-  look_at_ = now.instant;
-}
-
-void Rebalancing::applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) {
-  if (base::holds_alternative<state::StartRebalance>(command) && result.error.empty()) return begin(now, effects);
-  if (moves_.empty()) return;
-  for (const state::Touched& row : result.touched)
-    visit_touched_jobs(leader_.state(), row, [&](std::string_view key) {
-      if (moves_.contains(key)) look_at_ = std::min(look_at_, now.instant + gathering_window);
-    });
-}
-
-void Rebalancing::wake(Now now, Effects& effects) {
-  if (deadline() > now.instant) return;
-  look_at_ = Instant::never();
-  const auto rebalance = leader_.state().row<state::Rebalances>(state::Rebalances::latest);
-  if (rebalance == nullptr || !rebalance->is_running()) return moves_.clear();
-  state::UpdateRebalance command = look(now, *rebalance);
-  if (command.moves.empty() && command.status == model::RebalanceStatus::running) {
-    for (const auto& [move, until] : timeouts_) look_at_ = std::min(look_at_, until);
-    return;
-  }
-  if (command.status == model::RebalanceStatus::halted)
-    log(effects, world::LogLevel::warn, "nomad.rebalance", "rebalance halted",
-        {{"rebalance_id", rebalance->id}, {"reason", command.description}});
-  command.evals = evaluations_of_rebalance(leader_.state(), command, now, leader_.rng());
-  is_proposing_ = true;
-  const auto then = [this](Now at, const Outcome& outcome, Effects&) {
-    is_proposing_ = false;
-    look_at_ = std::min(look_at_, at.instant + (outcome.is_applied() ? gathering_window : 1s));
-  };
-  leader_.propose(now, std::move(command), {.then = then, .takes_instances = true}, effects);
-}
-
-state::UpdateRebalance Rebalancing::look(Now now, const model::Rebalance& rebalance) {
-  RebalanceLook found{now, leader_.state(), rebalance, timeouts_};
+state::UpdateRebalance next_update(RebalanceLook& look) {
+  const model::Rebalance& rebalance = look.rebalance;
   const auto is_open = [&](std::size_t at) { return rebalance.moves[at].is_open(); };
-  for (std::size_t at = 0; at < rebalance.moves.size(); ++at)
-    if (is_open(at)) found.first_departures.emplace(rebalance.moves[at].from_node_id, at);
-  std::erase_if(moves_, [&](const auto& of_job) { return std::ranges::none_of(of_job.second, is_open); });
-  for (const auto& [key, moves] : moves_) {
-    const auto job = found.state.row<state::Jobs>(key);
+  std::map<std::string, std::vector<std::size_t>> by_job;
+  for (std::size_t at = 0; at < rebalance.moves.size(); ++at) {
+    by_job[state::job_key(rebalance.moves[at].namespace_, rebalance.moves[at].job_id)].push_back(at);
+    if (is_open(at)) look.first_departures.emplace(rebalance.moves[at].from_node_id, at);
+  }
+  std::erase_if(by_job, [&](const auto& of_job) { return std::ranges::none_of(of_job.second, is_open); });
+  for (const auto& [key, moves] : by_job) {
+    const auto job = look.state.row<state::Jobs>(key);
     const auto is_for_job = [&](std::size_t at) {
       return job->job_modify_index == rebalance.moves[at].job_modify_index &&
              job->find_group(rebalance.moves[at].task_group) != nullptr;
     };
     if (job != nullptr && !job->stop && std::ranges::all_of(moves, is_for_job)) {
-      JobMoves(found, *job, moves).advance();
+      JobMoves(look, *job, moves).advance();
       continue;
     }
     for (const std::size_t at : moves)
-      if (is_open(at)) found.changes.push_back({at, MoveStatus::skipped, "the job has changed"});
+      if (is_open(at)) look.changes.push_back({at, MoveStatus::skipped, "the job has changed"});
   }
-  timeouts_ = std::move(found.timeouts);
 
-  state::UpdateRebalance command{.rebalance_id = rebalance.id, .moves = std::move(found.changes), .time = now.wall};
+  state::UpdateRebalance command{.rebalance_id = rebalance.id, .moves = std::move(look.changes), .time = look.now.wall};
   if (std::ranges::count(command.moves, MoveStatus::failed, &state::MoveChange::status) > 0) {
     std::erase_if(command.moves, [](const state::MoveChange& change) { return change.status == MoveStatus::moving; });
     command.status = model::RebalanceStatus::halted;
     command.description = "a moved allocation does not serve";
-  } else if (moves_.empty()) {
+  } else if (by_job.empty()) {
     command.status = model::RebalanceStatus::complete;
     if (const auto skipped = std::ranges::count(rebalance.moves, MoveStatus::skipped, &model::RebalanceMove::status))
       command.description = fmt::format("skipped {} of {} moves", skipped, rebalance.moves.size());
   } else {
-    command.chosen_at_index = found.state.index();
+    command.chosen_at_index = look.state.index();
   }
   return command;
+}
+
+}  // namespace
+
+void Rebalancing::all_keys(VisitKey visit) { visit(state::Rebalances::latest); }
+
+void Rebalancing::keys_of(const state::Touched& row, VisitKey visit) {
+  using enum state::Table;
+  const bool is_of_jobs = row.table == jobs || row.table == allocs || row.table == evals || row.table == deployments;
+  if (row.table == rebalances || ((is_of_jobs || row.table == nodes) && follows(state::Rebalances::latest)))
+    all_keys(visit);
+}
+
+Decision Rebalancing::decide(Now now, const std::string& key, Memory& memory) {
+  const auto rebalance = state().row<state::Rebalances>(key);
+  if (rebalance == nullptr || !rebalance->is_running()) return {};
+  auto& timeouts = memory.as<MoveTimeouts>();
+  if (timeouts.rebalance_id != rebalance->id) timeouts = {rebalance->id, {}};
+  RebalanceLook look{now, state(), *rebalance, timeouts.until};
+  state::UpdateRebalance command = next_update(look);
+  timeouts.until = std::move(look.timeouts);
+
+  Decision out{.takes_instances = true, .waits = true};
+  for (const auto& [move, until] : timeouts.until) out.again = std::min(out.again, until);
+  if (command.moves.empty() && command.status == model::RebalanceStatus::running) return out;
+  if (command.status == model::RebalanceStatus::halted)
+    out.notes = {{world::LogLevel::warn,
+                  "nomad.rebalance",
+                  "rebalance halted",
+                  {{"rebalance_id", rebalance->id}, {"reason", command.description}}}};
+  command.evals = evaluations_of_rebalance(state(), command, now, leader().rng());
+  out.commands.emplace_back(std::move(command));
+  return out;
 }
 
 }  // namespace core::server

@@ -8,31 +8,19 @@
 // job's remaining moves are skipped. All progress is in the state; a new leader only starts the timers again.
 #pragma once
 
-#include <map>
-#include <string>
-#include <vector>
-
-#include "core/server/leader/duty.hpp"
+#include "core/server/leader/reconciler.hpp"
 
 namespace core::server {
 
-class Rebalancing : public Duty {
+/// It has one key, because the moves of one job wait for those of others.
+class Rebalancing : public Reconciler {
  public:
-  explicit Rebalancing(Leader& leader) : leader_(leader) {}
-
-  void begin(Now now, Effects& effects) override;
-  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
-  void wake(Now now, Effects& effects) override;
-  Instant deadline() const override { return is_proposing_ ? Instant::never() : look_at_; }
+  explicit Rebalancing(Leader& leader) : Reconciler(leader, {}) {}
 
  private:
-  state::UpdateRebalance look(Now now, const model::Rebalance& rebalance);
-
-  Leader& leader_;
-  std::map<std::string, std::vector<std::size_t>, std::less<>> moves_;  // positions in the rebalance, by job key
-  std::map<std::size_t, Instant> timeouts_;  // of the moves that wait for an allocation to serve
-  Instant look_at_ = Instant::never();
-  bool is_proposing_ = false;
+  void all_keys(VisitKey visit) override;
+  void keys_of(const state::Touched& row, VisitKey visit) override;
+  Decision decide(Now now, const std::string& key, Memory& memory) override;
 };
 
 }  // namespace core::server

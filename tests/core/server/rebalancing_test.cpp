@@ -7,7 +7,7 @@
 #include <boost/json/parse.hpp>
 
 #include "core/scheduler/rebalance.hpp"
-#include "tests/core/server/duty_bench.hpp"
+#include "tests/core/server/decision_table.hpp"
 
 namespace {
 using namespace tests;
@@ -83,6 +83,36 @@ struct RebalanceRig {
 };
 
 struct Rebalanced : testing::Test, RebalanceRig {};
+
+TEST_F(Rebalanced, Decides) {
+  using core::server::Rebalancing;
+  crowd(spread_job("web", 3));
+  expect_decisions<Rebalancing>(world, {{"there is no rebalance", {}, ""}});
+  bench.apply(state::StartRebalance{{.id = "r", .moves = plan().moves}, world.now});
+  expect_decisions<Rebalancing>(
+      world, {
+                 {"it has started", {}, "move 0 moving"},
+                 {"the job has changed", [&] { world.submit(spread_job("web", 4)); }, "move 0 skipped, move 1 skipped"},
+             });
+  look();
+  const auto place = [&] { world.process(*world.evals(model::EvalStatus::pending).at(0)); };
+  expect_decisions<Rebalancing>(world, {
+                                           {"the move waits for its evaluation", {}, ""},
+                                           {"the replacement is starting", place, ""},
+                                           {"it is healthy",
+                                            [&] {
+                                              place();
+                                              report();
+                                            },
+                                            "move 0 complete"},
+                                           {"it is unhealthy",
+                                            [&] {
+                                              place();
+                                              report(false);
+                                            },
+                                            "move 0 failed, halted"},
+                                       });
+}
 
 TEST_F(Rebalanced, MakesTheFewestMovesAtThePaceOfTheMigrateBlock) {
   model::Job job = spread_job("web", 7);
