@@ -16,10 +16,41 @@ namespace {
 
 constexpr std::int64_t second = 1'000'000'000;
 
-constexpr Duration launch_retry = 1s;
 constexpr Duration clock_tolerance = 1min;  // how far ahead the previous leader's clock may have been
 
 std::int64_t floor_seconds(WallTime time) { return time.unix_ns / second; }
+
+/// When this leader first saw the job's version and its last launch.
+struct LaunchesSeen {
+  std::pair<std::uint64_t, std::uint64_t> indexes;
+  WallTime at;
+};
+
+// The next launch counts from the last one or from the job's registration, whichever is later. A time that was far in
+// the future when it was first seen came from an incorrect clock, so the time of seeing it is used instead.
+WallTime launches_count_from(Now now, const state::State& state, const model::Job& job, LaunchesSeen& seen) {
+  const auto last = state.periodic_launch(job.namespace_, job.id);
+  const std::pair indexes{job.job_modify_index, last != nullptr ? last->modify_index : 0};
+  if (seen.indexes != indexes) seen = {indexes, now.wall};
+  const WallTime registered = std::min(WallTime{job.submit_time}, seen.at);
+  if (last == nullptr) return registered;
+  return std::max(registered, last->launch <= seen.at + clock_tolerance ? last->launch : seen.at);
+}
+
+bool has_running_child(const state::State& state, const model::Job& job) {
+  bool found = false;
+  state.hot_jobs(job.namespace_, job.id + "/periodic-", [&](const state::Ref<model::Job>& child) {
+    if (child->parent_id != job.id) return true;
+    found = child->status != model::JobStatus::dead;
+    // Also check the allocations, because a stopped job is marked dead while its tasks may still be running.
+    state.allocs_of_job(child->namespace_, child->id, [&](const state::Ref<model::Allocation>& alloc) {
+      found = found || !alloc->client_terminal();
+      return !found;
+    });
+    return !found;
+  });
+  return found;
+}
 
 }  // namespace
 
@@ -61,103 +92,38 @@ state::LaunchJob launch_of(const model::Job& job, WallTime launch, bool child, N
   return command;
 }
 
-void Launches::begin(Now now, Effects&) {
-  state::for_each_listed(leader_.state().shortlists().periodic_jobs(),
-                         [&](const state::Ref<model::Job>& job) { take(now, *job); });
-  plan_next_look(now);
+void Launches::all_keys(VisitKey visit) {
+  for (auto it = state().shortlists().periodic_jobs().begin(); !it.at_end(); ++it) visit(it->key);
 }
 
-// Schedules the job's next launch, counting from its last launch or its registration, whichever is later. A launch time
-// far in the future came from an incorrect clock, so the current time is used instead.
-void Launches::take(Now now, const model::Job& job) {
-  WallTime last = std::min(WallTime{job.submit_time}, now.wall);
-  if (const auto launch = leader_.state().periodic_launch(job.namespace_, job.id))
-    last = std::max(last, launch->launch <= now.wall + clock_tolerance ? launch->launch : now.wall);
-  const auto next = next_launch(job, last, leader_.config().jobs.time_zones.get());
-  const JobKey key{job.namespace_, job.id};
-  if (next && !proposing_.contains(key) && !state::is_held(leader_.state(), job))
-    due_.insert_or_assign(key, *next);
-  else
-    due_.erase(key);
+// The summary says whether the job is held.
+void Launches::keys_of(const state::Touched& row, VisitKey visit) {
+  if (row.table != state::Table::jobs && row.table != state::Table::job_summaries) return;
+  if (follows(row.key) || state().shortlists().periodic_jobs().contains(row.key)) visit(row.key);
 }
 
-void Launches::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {
-  const auto changed = [&](const std::string& namespace_, const std::string& id) {
-    const auto job = leader_.state().job(namespace_, id);
-    if (job != nullptr && job->is_periodic())
-      take(now, *job);
-    else if (due_.erase({namespace_, id}) == 0)
-      return;
-    plan_next_look(now);
-  };
-  if (!result.error.empty()) return;
-  if (const auto* job = base::get_if<state::RegisterJob>(&command)) changed(job->job.namespace_, job->job.id);
-  if (const auto* job = base::get_if<state::DeregisterJob>(&command)) changed(job->namespace_, job->job_id);
-  if (const auto* job = base::get_if<state::LaunchJob>(&command)) changed(job->namespace_, job->job_id);
-  if (const auto* job = base::get_if<state::HoldJob>(&command)) changed(job->namespace_, job->job_id);
-}
-
-void Launches::plan_next_look(Now now) {
-  look_at_ = Instant::never();
-  for (const auto& [key, due] : due_)
-    look_at_ = std::min(look_at_, now.instant + std::clamp(due - now.wall, Duration{}, longest_wait));
-  look_at_ = std::max(look_at_, not_before_);
-}
-
-void Launches::wake(Now now, Effects& effects) {
-  if (look_at_ > now.instant) return;
+Decision Launches::decide(Now now, const std::string& key, Memory& memory) {
+  const auto job = state().row<state::Jobs>(key);
+  if (job == nullptr || state::is_held(state(), *job)) return {};
+  const cron::TimeZones* const zones = leader().config().jobs.time_zones.get();
+  auto due = next_launch(*job, launches_count_from(now, state(), *job, memory.as<LaunchesSeen>()), zones);
+  if (!due || *due > now.wall) return {.alarm = due.value_or(WallTime{})};
   // Retry soon, because a server counts as an old release until it has been seen in gossip.
-  if (!leader_.knows(level_of_deployments)) {
-    not_before_ = now.instant + launch_retry;
-    return plan_next_look(now);
-  }
-  std::vector<std::pair<JobKey, WallTime>> ripe;
-  for (const auto& [key, due] : due_)
-    if (due <= now.wall) ripe.emplace_back(key, due);
-  for (const auto& [key, due] : ripe) launch(now, key, due, effects);
-  plan_next_look(now);
-}
-
-void Launches::launch(Now now, const JobKey& key, WallTime due, Effects& effects) {
-  due_.erase(key);  // the job is tracked again when this proposal completes
-  const auto job = leader_.state().job(key.first, key.second);
-  if (job == nullptr) return;
+  if (!leader().knows(level_of_deployments)) return {.again = now.instant + 1s};
   // Find the last missed launch by binary search, because there may be millions.
-  for (WallTime late = now.wall; late - due >= 1s;) {
-    const WallTime middle = due + (late - due) / 2;
-    const auto next = next_launch(*job, middle, leader_.config().jobs.time_zones.get());
-    if (next && *next <= now.wall)
-      due = *next;
+  for (WallTime late = now.wall; late - *due >= 1s;) {
+    const WallTime middle = *due + (late - *due) / 2;
+    if (const auto next = next_launch(*job, middle, zones); next && *next <= now.wall)
+      due = next;
     else
       late = middle;
   }
-  const bool overlaps = job->periodic->prohibit_overlap && runs_still(*job);
-  log(effects, world::LogLevel::debug, "nomad.periodic",
-      overlaps ? "skipping launch of periodic job because job prohibits overlap" : "launching job", {{"job", job->id}});
-  const auto then = [this, key](Now at, const Outcome& outcome, Effects&) {
-    proposing_.erase(key);
-    if (!outcome.is_applied()) not_before_ = at.instant + launch_retry;
-    if (const auto parent = leader_.state().job(key.first, key.second)) take(at, *parent);
-    plan_next_look(at);
-  };
-  proposing_.insert(key);
-  const bool is_skipped = overlaps || has_full_line(leader_.state(), *job);
-  leader_.propose(now, launch_of(*job, due, !is_skipped, now, leader_.rng()), {.then = then}, effects);
-}
-
-bool Launches::runs_still(const model::Job& job) const {
-  bool found = false;
-  leader_.state().hot_jobs(job.namespace_, job.id + "/periodic-", [&](const state::Ref<model::Job>& child) {
-    if (child->parent_id != job.id) return true;
-    found = child->status != model::JobStatus::dead;
-    // Also check the allocations, because a stopped job is marked dead while its tasks may still be running.
-    leader_.state().allocs_of_job(child->namespace_, child->id, [&](const state::Ref<model::Allocation>& alloc) {
-      found = found || !alloc->client_terminal();
-      return !found;
-    });
-    return !found;
-  });
-  return found;
+  const bool overlaps = job->periodic->prohibit_overlap && has_running_child(state(), *job);
+  const char* const what = overlaps ? "skipping launch of periodic job because job prohibits overlap" : "launching job";
+  const bool is_skipped = overlaps || has_full_line(state(), *job);
+  Decision out{.notes = {{world::LogLevel::debug, "nomad.periodic", what, {{"job", job->id}}}}};
+  out.commands.emplace_back(launch_of(*job, *due, !is_skipped, now, leader().rng()));
+  return out;
 }
 
 }  // namespace core::server

@@ -2,14 +2,11 @@
 // are combined into one.
 #pragma once
 
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
-#include <utility>
 
 #include "core/cron/time_zones.hpp"
-#include "core/server/leader/duty.hpp"
+#include "core/server/leader/reconciler.hpp"
 
 namespace core::server {
 
@@ -20,27 +17,15 @@ std::string child_id(const model::Job& job, WallTime launch);
 /// Builds the launch command. If `child` is false, it only records the launch time.
 state::LaunchJob launch_of(const model::Job& job, WallTime launch, bool child, Now now, Rng& rng);
 
-class Launches : public Duty {
+/// Its keys are those of periodic jobs.
+class Launches : public Reconciler {
  public:
-  explicit Launches(Leader& leader) : leader_(leader) {}
-
-  void begin(Now now, Effects& effects) override;
-  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
-  void wake(Now now, Effects& effects) override;
-  Instant deadline() const override { return look_at_; }
+  explicit Launches(Leader& leader) : Reconciler(leader, {.gathering = {}}) {}
 
  private:
-  using JobKey = std::pair<std::string, std::string>;  // namespace and id
-  void take(Now now, const model::Job& job);
-  void plan_next_look(Now now);
-  void launch(Now now, const JobKey& key, WallTime due, Effects& effects);
-  bool runs_still(const model::Job& job) const;
-
-  Leader& leader_;
-  std::map<JobKey, WallTime> due_;  // each job's next launch time
-  std::set<JobKey> proposing_;      // jobs with a pending launch, which the next launch must wait for
-  Instant look_at_ = Instant::never();
-  Instant not_before_{};  // retry time after a failed launch
+  void all_keys(VisitKey visit) override;
+  void keys_of(const state::Touched& row, VisitKey visit) override;
+  Decision decide(Now now, const std::string& key, Memory& memory) override;
 };
 
 }  // namespace core::server

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/core/server/duty_bench.hpp"
+#include "tests/core/server/decision_table.hpp"
 
 namespace {
 using namespace tests;
@@ -80,6 +80,50 @@ struct Launching : testing::Test {
     bench.commit();
   }
 };
+
+TEST_F(Launching, Decides) {
+  const auto at = [&](core::Duration time) { world.now = midnight + time; };
+  const auto launched = [&] { world.apply(core::server::launch_of(job, midnight + 1h, true, bench.now(), world.rng)); };
+  const auto hold = [&] { world.apply(state::HoldJob{.namespace_ = "default", .job_id = job.id, .held = true}); };
+  const auto stop = [&] { world.apply(state::DeregisterJob{"default", job.id, false, std::nullopt, world.now}); };
+  expect_decisions<core::server::Launches>(
+      world, {
+                 {"before the first time", [&] { at(59min); }, ""},
+                 {"at the first time", [&] { at(1h); }, "report/periodic-1799974800"},
+                 {"three times were missed", [&] { at(3h + 1min); }, "report/periodic-1799982000"},
+                 {"it was launched",
+                  [&] {
+                    at(1h);
+                    launched();
+                  },
+                  ""},
+                 {"the last child still runs",
+                  [&] {
+                    at(2h);
+                    launched();
+                  },
+                  "skip"},
+                 {"it is held",
+                  [&] {
+                    at(1h);
+                    hold();
+                  },
+                  ""},
+                 {"it is stopped",
+                  [&] {
+                    at(1h);
+                    stop();
+                  },
+                  ""},
+             });
+}
+
+TEST_F(Launching, GoesOnAfterALaunchByAClockThatWasFarAhead) {
+  world.apply(core::server::launch_of(job, midnight + 24h, false, bench.now(), world.rng));
+  launch_after(1s);
+  launch_after(1h);
+  EXPECT_EQ(children(), 1U);
+}
 
 TEST_F(Launching, GoesOnWhenAllServersKnowLaunches) {
   bench.level = 1;
