@@ -1,31 +1,28 @@
 #include "core/server/leader/keyring.hpp"
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 #include <vector>
 
 #include "core/keyring/items.hpp"
 #include "core/keyring/root_keys.hpp"
 #include "core/keyring/wrapping.hpp"
+#include "core/server/leader/key_wrapping.hpp"
 
 namespace core::server {
 namespace {
 
 using model::RootKeyState;
-using model::VariableChange;
+using KeyRef = state::Ref<model::RootKey>;
 
+constexpr std::string_view keyring_key = "keys";
 constexpr Duration until_levels_are_known = 1s;
+constexpr Duration until_keys_are_unwrapped = 5s;
 constexpr Duration peer_discovery_timeout = 1min;  // time for gossip to report peers before assuming an older release
-constexpr Duration after_refusal = 5s;
 constexpr std::size_t sealed_at_once = 64;
 
-bool is_about_root_keys(const std::vector<state::SnapshotEntry>& rows) {
-  return !rows.empty() && base::holds_alternative<state::RootKeyRecord>(rows.front().record);
-}
-
-}  // namespace
-
-class Keyring::MakeRsa final : public world::Work {
+class MakeRsa final : public world::Work {
  public:
   MakeRsa(model::RootKey key, std::string secret) : key_(std::move(key)), secret_(std::move(secret)) {}
   void run() override { key_ = keyring::with_rsa(std::move(key_), secret_); }
@@ -36,214 +33,227 @@ class Keyring::MakeRsa final : public world::Work {
   std::string secret_;
 };
 
-void Keyring::begin(Now now, Effects&) {
-  region_begins_ = leader_.state().cluster_id().empty();
-  look_at_ = began_ = now.instant;
+struct KeyringNotes {
+  std::optional<Instant> first_decision;
+  std::shared_ptr<MakeRsa> rsa;
+
+  std::string told_mismatch;  // the ID of an active key about whose provider the log has warned
+};
+
+Decision key_change(state::Command command, std::string message, const model::RootKey& key, const char* field = "id") {
+  return {.commands = {std::move(command)},
+          .notes = {{world::LogLevel::info, "nomad.keyring", std::move(message), {{field, key.key_id}}}}};
 }
 
-void Keyring::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {
-  if (!result.error.empty()) return;
-  const auto* const put = base::get_if<state::PutRows>(&command);
-  if (put != nullptr && is_about_root_keys(put->rows)) look_at_ = now.instant;
+Decision key_stored(Now now, model::RootKey key) {
+  return {.commands = {state::PutRows{{keyring::row_of(std::move(key))}, now.wall}}};
 }
 
-void Keyring::wake(Now now, Effects& effects) {
-  if (deadline() > now.instant) return;
-  wrapper_.looked(now);
-  look_at_ = now.instant + leader_.config().keyring.interval;
-  look(now, effects);
-}
-
-Instant Keyring::deadline() const {
-  return pending_proposals_ > 0 ? Instant::never() : std::min(look_at_, wrapper_.deadline());
-}
-
-state::Ref<model::RootKey> Keyring::usable(Now now, const state::Ref<model::RootKey>& key) {
-  auto out = keyring::usable_key(leader_.state(), key);
-  if (out == nullptr) wrapper_.look_again(now);
-  return out;
-}
-
-void Keyring::propose(Now now, state::Command command, Effects& effects) {
-  ++pending_proposals_;
-  const auto then = [this](Now at, const Outcome& outcome, Effects&) {
-    --pending_proposals_;
-    look_at_ = at.instant + (outcome.is_applied() ? Duration{} : after_refusal);
-  };
-  leader_.propose(now, std::move(command), {.then = then}, effects);
-}
-
-// A region with a provider cannot be rolled back anyway, so any leader creates its first key.
-void Keyring::create_first(Now now, Effects& effects) {
-  if (!wrapper_.has_provider()) {
-    if (!region_begins_) return;
-    if (!leader_.knows(level_of_root_keys)) {
-      region_begins_ = now.instant < began_ + peer_discovery_timeout;
-      look_at_ = now.instant + until_levels_are_known;
-      return;
-    }
-  } else if (!leader_.knows(keyring::level_of_providers) && now.instant < began_ + peer_discovery_timeout) {
-    look_at_ = now.instant + until_levels_are_known;
-    return;
+/// One decision about the root keys of a region that has an active one.
+class KeySteps {
+ public:
+  KeySteps(Now now, Leader& leader, const KeyWrapping& wrapping, KeyRef active, KeyringNotes& notes)
+      : now_(now),
+        leader_(leader),
+        state_(leader.state()),
+        config_(leader.config().keyring),
+        wrapping_(wrapping),
+        notes_(notes),
+        active_(std::move(active)),
+        rest_{.again = now.instant + config_.interval} {
+    state_.rows<state::RootKeys>("", [&](const KeyRef& key) {
+      keys_.push_back(key);
+      if (key->state == RootKeyState::prepublished && (next_ == nullptr || key->publish_time < next_->publish_time))
+        next_ = key;
+      return true;
+    });
   }
-  region_begins_ = false;
-  const auto make = [&] {
-    return keyring::make_root_key(leader_.config().keyring.secret.data, leader_.rng().uuid(), now.wall);
-  };
-  const auto store = [this](Now at, model::RootKey key, Effects& later) {
-    if (keyring::active_key(leader_.state()) != nullptr) return;  // a request has created one meanwhile
-    log(later, world::LogLevel::info, "nomad.keyring", "initialized keyring", {{"id", key.key_id}});
-    propose(at, state::PutRows{{keyring::row_of(std::move(key))}, at.wall}, later);
-  };
-  wrapper_.wrap(now, make, store, effects);
-}
 
-void Keyring::look(Now now, Effects& effects) {
-  const auto active = keyring::active_key(leader_.state());
-  if (active == nullptr) return create_first(now, effects);
-  // Concurrent rotations can leave two active keys. Keep the newer one and mark the other inactive.
-  if (state::PutRows retiring = keyring::rotation(leader_.state(), *active, false, now.wall);
-      retiring.rows.size() > 1) {
+  // The steps that call a provider come last, so that its failure holds up no other.
+  Decision first() {
+    for (const auto step : {&KeySteps::keep_one_active, &KeySteps::activate_next, &KeySteps::add_rsa,
+                            &KeySteps::retire_old, &KeySteps::prepublish, &KeySteps::rewrap})
+      if (std::optional<Decision> found = (this->*step)()) return std::move(*found);
+    return std::move(rest_);
+  }
+
+ private:
+  using Step = std::optional<Decision>;
+
+  /// Returns null, and arranges another decision, if a provider has not decrypted the key yet.
+  KeyRef usable(const KeyRef& key) {
+    KeyRef out = keyring::usable_key(state_, key);
+    if (out == nullptr) rest_.again = std::min(rest_.again, now_.instant + until_keys_are_unwrapped);
+    return out;
+  }
+
+  // Concurrent rotations can leave two active keys. The newer one stays.
+  Step keep_one_active() {
+    state::PutRows retiring = keyring::rotation(state_, *active_, false, now_.wall);
     retiring.rows.pop_back();
-    return propose(now, std::move(retiring), effects);
+    return retiring.rows.empty() ? Step() : Decision{.commands = {std::move(retiring)}};
   }
-  if (rotate(now, effects)) return;
-  if (leader_.config().keyring.rsa) add_rsa(now, effects);
-  std::vector<state::Ref<model::RootKey>> others;
-  leader_.state().rows<state::RootKeys>("", [&](const auto& key) {
-    if (key->state != RootKeyState::active && key->state != RootKeyState::prepublished) others.push_back(key);
-    return true;
-  });
-  for (const auto& key : others) {
-    if (key->state != RootKeyState::inactive) {
-      if (usable(now, key) == nullptr || usable(now, active) == nullptr) continue;
-      if (seal_anew(now, *key, effects)) return;
-      if (keyring::seals_variables(leader_.state(), key->key_id)) continue;  // some variables could not be decrypted
+
+  Step activate_next() {
+    if (next_ == nullptr || next_->publish_time > now_.wall || usable(next_) == nullptr) return {};
+    return key_change(keyring::rotation(state_, *next_, false, now_.wall), "rotating root keys", *next_);
+  }
+
+  // The result is added to the root key's latest row, so concurrent changes are kept.
+  Step add_rsa() {
+    if (notes_.rsa != nullptr) {
+      const model::RootKey made = std::exchange(notes_.rsa, nullptr)->take();
+      if (const auto there = state_.row<state::RootKeys>(made.key_id)) {
+        model::RootKey next = *there;
+        next.wrapped_rsa = made.wrapped_rsa;
+        next.public_rsa = made.public_rsa;
+        return key_stored(now_, std::move(next));
+      }
     }
-    if (key->state == RootKeyState::rekeying) {
-      model::RootKey done = *key;
-      done.state = RootKeyState::inactive;
-      log(effects, world::LogLevel::info, "nomad.keyring", "all variables were re-encrypted with the new key",
-          {{"old", done.key_id}});
-      return propose(now, state::PutRows{{keyring::row_of(std::move(done))}, now.wall}, effects);
+    for (const KeyRef& key : keys_) {
+      const auto wanted = config_.rsa && signs(*key) && key->wrapped_rsa.data.empty() ? usable(key) : nullptr;
+      if (wanted == nullptr) continue;
+      notes_.rsa = std::make_shared<MakeRsa>(*wanted, config_.secret.data);
+      return Decision{.computation = world::Compute{.label = "RSA key", .work = notes_.rsa}};
     }
-    if (is_needed(now, *key)) continue;
-    log(effects, world::LogLevel::info, "nomad.keyring", "removing an unused root key", {{"id", key->key_id}});
-    return propose(now, state::DeleteRows{{keyring::row_of(*key)}, now.wall}, effects);
+    return {};
   }
-  rewrap(now, *active, effects);
-}
 
-void Keyring::rewrap(Now now, const model::RootKey& active, Effects& effects) {
-  const auto key = wrapper_.find_outdated(now, active, effects);
-  if (key == nullptr) return;
-  // Older backups hold this key unprotected, so it must not become the active key.
-  if (key->state == RootKeyState::prepublished && !keyring::is_wrapped_by_provider(*key)) {
-    log(effects, world::LogLevel::info, "nomad.keyring",
-        "removing a prepublished root key that no provider has wrapped", {{"id", key->key_id}});
-    return propose(now, state::DeleteRows{{keyring::row_of(keyring::without_material(*key))}, now.wall}, effects);
+  Step retire_old() {
+    for (const KeyRef& key : keys_) {
+      if (signs(*key)) continue;
+      if (key->state != RootKeyState::inactive) {
+        if (usable(key) == nullptr || usable(active_) == nullptr) continue;
+        if (Step resealed = reseal(*key)) return resealed;
+        if (keyring::seals_variables(state_, key->key_id)) continue;  // some variables could not be decrypted
+      }
+      if (key->state == RootKeyState::rekeying) {
+        model::RootKey done = *key;
+        done.state = RootKeyState::inactive;
+        return key_change(state::PutRows{{keyring::row_of(std::move(done))}, now_.wall},
+                          "all variables were re-encrypted with the new key", *key, "old");
+      }
+      const bool is_old = now_.wall - key->create_time >= config_.rotation_threshold + config_.gc_threshold;
+      if ((is_old || key->state == RootKeyState::deprecated) && !keyring::is_in_use(state_, *key))
+        return key_change(state::DeleteRows{{keyring::row_of(*key)}, now_.wall}, "removing an unused root key", *key);
+    }
+    return {};
   }
-  const auto store = [this](Now at, model::RootKey next, Effects& later) {
-    propose(at, state::PutRows{{keyring::row_of(std::move(next))}, at.wall}, later);
-  };
-  wrapper_.rewrap(now, *key, store, effects);
-}
 
-// Starts generating an RSA key for an active or prepublished root key that lacks one. Only one is generated at a time.
-// The result is added to the root key's latest row, so concurrent changes are kept.
-void Keyring::add_rsa(Now now, Effects& effects) {
-  if (making_) return;
-  state::Ref<model::RootKey> wanted;
-  leader_.state().rows<state::RootKeys>("", [&](const auto& key) {
-    const bool signs = key->state == RootKeyState::active || key->state == RootKeyState::prepublished;
-    if (signs && key->wrapped_rsa.data.empty()) wanted = usable(now, key);
-    return wanted == nullptr;
-  });
-  if (wanted == nullptr) return;
-  auto work = std::make_shared<MakeRsa>(*wanted, leader_.config().keyring.secret.data);
-  const world::ComputeToken token = leader_.next_computation();
-  effects.world.push_back(world::Compute{token, "RSA key", work});
-  making_.emplace(token, std::move(work));
-}
-
-bool Keyring::computed(Now now, world::ComputeToken token, Effects& effects) {
-  if (!making_ || making_->first != token) return false;
-  const model::RootKey made = making_->second->take();
-  making_.reset();
-  const auto there = leader_.state().row<state::RootKeys>(made.key_id);
-  // Discard the RSA key if its root key was deleted, or if writing it could undo a pending proposal. The next check
-  // generates another if needed.
-  if (there == nullptr || pending_proposals_ > 0) return true;
-  model::RootKey next = *there;
-  next.wrapped_rsa = made.wrapped_rsa;
-  next.public_rsa = made.public_rsa;
-  propose(now, state::PutRows{{keyring::row_of(std::move(next))}, now.wall}, effects);
-  return true;
-}
-
-// Prepublishes or activates the next key when that is due, and returns true if it proposed a change. A key is published
-// half a rotation period before it becomes active, so that public key caches have it in time.
-bool Keyring::rotate(Now now, Effects& effects) {
-  const auto active = keyring::active_key(leader_.state());
-  state::Ref<model::RootKey> next;
-  leader_.state().rows<state::RootKeys>("", [&](const auto& key) {
-    if (key->state == RootKeyState::prepublished && (next == nullptr || key->publish_time < next->publish_time))
-      next = key;
-    return true;
-  });
-  if (next != nullptr) {
-    if (next->publish_time > now.wall || usable(now, next) == nullptr) return false;
-    log(effects, world::LogLevel::info, "nomad.keyring", "rotating root keys", {{"id", next->key_id}});
-    propose(now, keyring::rotation(leader_.state(), *next, false, now.wall), effects);
-    return true;
+  // Re-encrypts a batch of the variables that use `key`, if any is left that can be re-encrypted.
+  Step reseal(const model::RootKey& key) {
+    Decision out;
+    std::size_t damaged = 0;
+    state_.rows<state::Variables>("", [&](const auto& variable) {
+      if (variable->key_id != key.key_id) return true;
+      const auto items = keyring::open_items(state_, *variable);
+      model::Variable next;
+      next.namespace_ = variable->namespace_;
+      next.path = variable->path;
+      next.modify_index = variable->modify_index;
+      if (items && keyring::seal_items(state_, *items, leader_.rng(), next))
+        out.commands.emplace_back(state::ChangeVariable{model::VariableChange::reseal, std::move(next), now_.wall});
+      else
+        ++damaged;
+      return out.commands.size() < sealed_at_once;
+    });
+    if (out.acts()) return out;
+    if (damaged > 0)
+      rest_.notes.push_back({world::LogLevel::error,
+                             "nomad.keyring",
+                             "failed to decrypt variables, so their root key is kept",
+                             {{"variables", std::to_string(damaged)}, {"key", key.key_id}}});
+    return {};
   }
-  const Duration threshold = leader_.config().keyring.rotation_threshold;
-  const WallTime since = std::max(active->create_time, active->publish_time);
-  if (now.wall - since < threshold / 2) return false;
-  const auto make = [&] {
-    model::RootKey key = keyring::make_root_key(leader_.config().keyring.secret.data, leader_.rng().uuid(), now.wall);
+
+  // A key is published half a rotation period before it becomes active, so that public key caches have it in time.
+  Step prepublish() {
+    const Duration threshold = config_.rotation_threshold;
+    const WallTime since = std::max(active_->create_time, active_->publish_time);
+    if (next_ != nullptr || now_.wall - since < threshold / 2) return {};
+    model::RootKey key = keyring::make_root_key(config_.secret.data, leader_.rng().uuid(), now_.wall);
     key.state = RootKeyState::prepublished;
-    key.publish_time = std::max(since, now.wall + -threshold) + threshold;
-    return key;
-  };
-  const auto store = [this](Now at, model::RootKey key, Effects& later) {
-    propose(at, state::PutRows{{keyring::row_of(std::move(key))}, at.wall}, later);
-  };
-  wrapper_.wrap(now, make, store, effects);
-  return pending_proposals_ > 0;
-}
+    key.publish_time = std::max(since, now_.wall + -threshold) + threshold;
+    return wrapping_.wrap(now_, std::move(key), key_stored);
+  }
 
-// Re-encrypts a batch of the variables that use `key`. Returns false if none is left that can be re-encrypted.
-bool Keyring::seal_anew(Now now, const model::RootKey& key, Effects& effects) {
-  const state::State& state = leader_.state();
-  std::vector<model::Variable> sealed;
-  std::size_t damaged = 0;
-  state.rows<state::Variables>("", [&](const auto& variable) {
-    if (variable->key_id != key.key_id) return true;
-    const auto items = keyring::open_items(state, *variable);
-    model::Variable next;
-    next.namespace_ = variable->namespace_;
-    next.path = variable->path;
-    next.modify_index = variable->modify_index;
-    if (items && keyring::seal_items(state, *items, leader_.rng(), next))
-      sealed.push_back(std::move(next));
-    else
-      ++damaged;
-    return sealed.size() < sealed_at_once;
+  Step rewrap() {
+    const auto provider = wrapping_.provider();
+    if (!provider) return {};
+    if (provider_id_of(*active_) != (*provider != nullptr ? (*provider)->id : "")) {
+      if (std::exchange(notes_.told_mismatch, active_->key_id) != active_->key_id)
+        rest_.notes.push_back(provider_mismatch(*active_));
+      return {};
+    }
+    for (const KeyRef& stored : keys_) {
+      const KeyRef key = is_wrapping_outdated(*stored, *active_) ? usable(stored) : nullptr;
+      if (key == nullptr) continue;
+      if (key->state != RootKeyState::prepublished || keyring::is_wrapped_by_provider(*key))
+        return wrapping_.rewrap(now_, *key, key_stored);
+      // Older backups hold this key unprotected, so it must not become the active key.
+      return key_change(state::DeleteRows{{keyring::row_of(keyring::without_material(*key))}, now_.wall},
+                        "removing a prepublished root key that no provider has wrapped", *key);
+    }
+    return {};
+  }
+
+  static bool signs(const model::RootKey& key) {
+    return key.state == RootKeyState::active || key.state == RootKeyState::prepublished;
+  }
+
+  Now now_;
+  Leader& leader_;
+  const state::State& state_;
+  const KeyringConfig& config_;
+  const KeyWrapping& wrapping_;
+  KeyringNotes& notes_;
+  KeyRef active_;
+  Decision rest_;  // if no step has anything to do
+  std::vector<KeyRef> keys_;
+  KeyRef next_;  // the first prepublished key
+};
+
+Decision first_key(Now now, Leader& leader, const KeyWrapping& wrapping) {
+  model::RootKey made = keyring::make_root_key(leader.config().keyring.secret.data, leader.rng().uuid(), now.wall);
+  return wrapping.wrap(now, std::move(made), [&leader](Now at, const model::RootKey& key) -> Decision {
+    if (keyring::active_key(leader.state()) != nullptr) return {};  // a request has created one meanwhile
+    return key_change(state::PutRows{{keyring::row_of(key)}, at.wall}, "initialized keyring", key);
   });
-  if (damaged > 0 && sealed.empty())
-    log(effects, world::LogLevel::error, "nomad.keyring", "failed to decrypt variables, so their root key is kept",
-        {{"variables", std::to_string(damaged)}, {"key", key.key_id}});
-  for (model::Variable& variable : sealed)
-    propose(now, state::ChangeVariable{VariableChange::reseal, std::move(variable), now.wall}, effects);
-  return !sealed.empty();
 }
 
-bool Keyring::is_needed(Now now, const model::RootKey& key) const {
-  const KeyringConfig& config = leader_.config().keyring;
-  const bool is_wanted_gone = key.state == RootKeyState::deprecated;
-  if (!is_wanted_gone && now.wall - key.create_time < config.rotation_threshold + config.gc_threshold) return true;
-  return keyring::is_in_use(leader_.state(), key);
+}  // namespace
+
+void Keyring::begin(Now now, Effects& effects) {
+  is_new_region_ = state().cluster_id().empty();
+  Reconciler::begin(now, effects);
+}
+
+void Keyring::all_keys(VisitKey visit) { visit(keyring_key); }
+
+// Keys age and fall out of use without a write to them, which the configured interval notices.
+void Keyring::keys_of(const state::Touched& row, VisitKey visit) {
+  if (row.table == state::Table::root_keys) visit(keyring_key);
+}
+
+Decision Keyring::decide(Now now, const std::string& key, Memory& memory) {
+  auto& notes = memory.as<KeyringNotes>();
+  if (!notes.first_decision) notes.first_decision = now.instant;
+  Decision out{.again = now.instant + leader().config().keyring.interval};
+  const KeyWrapping wrapping(leader(), failure_of(key).error);
+  // A region with a provider cannot be rolled back anyway, so any leader creates its first key.
+  const bool has_provider = wrapping.provider().value_or(nullptr) != nullptr;
+  if (auto active = keyring::active_key(state())) {
+    out = KeySteps(now, leader(), wrapping, std::move(active), notes).first();
+  } else if (has_provider || is_new_region_) {
+    const bool is_known = leader().knows(has_provider ? keyring::level_of_providers : level_of_root_keys);
+    if (!is_known && now.instant < *notes.first_decision + peer_discovery_timeout)
+      out.again = now.instant + until_levels_are_known;
+    else if (is_known || has_provider)
+      out = first_key(now, leader(), wrapping);
+    else
+      is_new_region_ = false;
+  }
+  return out;
 }
 
 }  // namespace core::server

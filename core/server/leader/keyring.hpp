@@ -5,47 +5,23 @@
 // that no new data is written until then and the upgrade can be rolled back.
 #pragma once
 
-#include <cstddef>
-#include <memory>
-#include <optional>
-#include <utility>
-
-#include "core/server/leader/duty.hpp"
-#include "core/server/leader/key_wrapper.hpp"
+#include "core/server/leader/reconciler.hpp"
 
 namespace core::server {
 
-class Keyring : public Duty {
+/// It has one key, so that no write of a root key undoes another.
+class Keyring : public Reconciler {
  public:
-  explicit Keyring(Leader& leader) : leader_(leader), wrapper_(leader) {}
+  explicit Keyring(Leader& leader) : Reconciler(leader, {.gathering = {}, .retry = {5s, 5s}}) {}
 
   void begin(Now now, Effects& effects) override;
-  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
-  void wake(Now now, Effects& effects) override;
-  /// Returns false if the computation does not belong to this duty.
-  bool computed(Now now, world::ComputeToken token, Effects& effects) override;
-  Instant deadline() const override;
 
  private:
-  void look(Now now, Effects& effects);
-  void create_first(Now now, Effects& effects);
-  bool rotate(Now now, Effects& effects);
-  void add_rsa(Now now, Effects& effects);
-  void rewrap(Now now, const model::RootKey& active, Effects& effects);
-  /// Returns keyring::usable_key(), and arranges another look if that is null.
-  state::Ref<model::RootKey> usable(Now now, const state::Ref<model::RootKey>& key);
-  bool seal_anew(Now now, const model::RootKey& key, Effects& effects);
-  bool is_needed(Now now, const model::RootKey& key) const;
-  void propose(Now now, state::Command command, Effects& effects);
+  void all_keys(VisitKey visit) override;
+  void keys_of(const state::Touched& row, VisitKey visit) override;
+  Decision decide(Now now, const std::string& key, Memory& memory) override;
 
-  Leader& leader_;
-  KeyWrapper wrapper_;
-  Instant look_at_ = Instant::never();
-  bool region_begins_ = false;
-  Instant began_;
-  std::size_t pending_proposals_ = 0;
-  class MakeRsa;
-  std::optional<std::pair<world::ComputeToken, std::shared_ptr<MakeRsa>>> making_;
+  bool is_new_region_ = false;  // it had no cluster ID when this leader began
 };
 
 }  // namespace core::server

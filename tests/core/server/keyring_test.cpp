@@ -6,6 +6,7 @@
 #include "core/keyring/items.hpp"
 #include "core/keyring/root_keys.hpp"
 #include "core/server/leader/variable_locks.hpp"
+#include "tests/core/server/decision_table.hpp"
 
 namespace core::server {
 namespace {
@@ -95,6 +96,66 @@ class KeyringDuty : public testing::Test {
 };
 
 using States = std::vector<RootKeyState>;
+
+TEST(KeyringDecisions, FollowFromTheRows) {
+  tests::World world;
+  Rng rng{9};
+  const auto key = [&](const char* id) { return keyring::make_root_key("secret", id, world.now); };
+  const auto rotate = [&](bool full) { world.apply(keyring::rotation(world.state, key("second"), full, world.now)); };
+  const auto prepublish = [&](Duration wait) {
+    model::RootKey next = key("second");
+    next.state = RootKeyState::prepublished;
+    next.publish_time = world.now + wait;
+    world.apply(state::PutRows{{keyring::row_of(next)}, world.now});
+  };
+  const auto write = [&] {
+    model::Variable variable;
+    variable.namespace_ = "default";
+    variable.path = "v";
+    ASSERT_TRUE(keyring::seal_items(world.state, {{"a", "b"}}, rng, variable));
+    world.apply(state::ChangeVariable{VariableChange::set, variable, world.now});
+  };
+  const auto age = [&](Duration time) { world.now = world.now + time; };
+  const auto without_rsa = [](auto& fresh) { fresh.settings().keyring.rsa = false; };
+  tests::expect_decisions<Keyring>(world, {{"a region of an older release has no key", {}, ""}});
+  world.apply(keyring::rotation(world.state, key("first"), false, world.now));
+  tests::expect_decisions<Keyring>(world, {{"the key lacks RSA", {}, "RSA key"}},
+                                   [](auto& fresh) { fresh.settings().keyring.rsa = true; });
+  tests::expect_decisions<Keyring>(
+      world,
+      {
+          {"the key is new", {}, ""},
+          {"it is half a rotation period old", [&] { age(15 * 24h); }, "put prepublished key"},
+          {"the next key is published",
+           [&] {
+             age(15 * 24h);
+             prepublish(1h);
+           },
+           ""},
+          {"the next key is due", [&] { prepublish({}); }, "put inactive key, put active key"},
+          {"a full rotation has left a variable",
+           [&] {
+             write();
+             rotate(true);
+           },
+           "reseal v"},
+          {"it has left none", [&] { rotate(true); }, "put inactive key"},
+          {"an old key is unused",
+           [&] {
+             age(40 * 24h);
+             rotate(false);
+           },
+           "delete 1"},
+          {"an old key has a variable",
+           [&] {
+             write();
+             age(40 * 24h);
+             rotate(false);
+           },
+           ""},
+      },
+      without_rsa);
+}
 
 TEST_F(KeyringDuty, ARegionBeginsWithAKeyOnceAllServersKnowThem) {
   leader.known = 1;

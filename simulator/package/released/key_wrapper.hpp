@@ -1,12 +1,11 @@
-// The part of the leader's keyring duty that talks to the `keyring` provider. It wraps new root keys, and rewraps older
-// keys to match the active one. It makes one attempt at a time, and pauses after a failure.
+// The released header core/server/leader/key_wrapper.hpp: an adapter over KeyWrapping, with a timer of its own. It
+// makes one attempt at a time, and pauses after a failure.
 #pragma once
 
 #include <functional>
 #include <string>
-#include <vector>
 
-#include "core/server/leader/duty.hpp"
+#include "core/server/leader/key_wrapping.hpp"
 
 namespace core::server {
 
@@ -34,17 +33,16 @@ class KeyWrapper {
   void looked(Now now);
 
  private:
-  using Encrypted = std::function<void(Now, std::string ciphertext, Effects&)>;
   bool is_ready(Now now) const { return !is_calling_ && now.instant >= pause_ends_; }
-  void encrypt(Now now, const keyring::Provider& provider, std::string plaintext,
-               std::vector<world::HttpAnswered> answers, Encrypted then, Effects& effects);
-  void fail(Now now, const std::string& error, Effects& effects);
+  void attempt(Now now, base::FunctionRef<Decision(const KeyWrapping::Store&)> begin, const Then& then,
+               Effects& effects);
+  void carry_out(Now now, Decision decision, Effects& effects);
 
   Leader& leader_;
   bool is_calling_ = false;
   Instant pause_ends_{};
   Instant look_at_ = Instant::never();
-  std::string last_error_;     // not logged twice in a row
+  std::string last_error_;
   std::string mismatch_told_;  // the ID of an active key about whose provider the log has warned
 };
 
