@@ -1,7 +1,9 @@
 #include "core/server/leader/deployments.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "core/scheduler/in_service.hpp"
@@ -9,8 +11,10 @@
 #include "core/scheduler/progress.hpp"
 #include "core/scheduler/reschedule.hpp"
 #include "core/scheduler/roster.hpp"
+#include "core/server/leader/job_rows.hpp"
 #include "core/server/leader/rollback.hpp"
-#include "core/state/gates.hpp"
+#include "core/server/leader/scheduling/evaluations.hpp"
+#include "core/server/leader/touched_job.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/shortlists.hpp"
 #include "core/state/watch.hpp"
@@ -19,10 +23,6 @@ namespace core::server {
 namespace {
 
 namespace text = model::deployment_text;
-
-/// A check reads all allocations of a job, and a new leader checks every active deployment. Other events are handled
-/// between two wake-ups.
-constexpr std::size_t max_deployments_a_wake = 16;
 
 // Returns the allocation's deployment health. A failed allocation without a health status counts as unhealthy, because
 // clients report no health for an allocation that fails during an in-place update.
@@ -59,160 +59,94 @@ std::set<std::string> done_groups(const state::State& state, const model::Deploy
   return done;
 }
 
-/// Whether a group that is past its canaries has fewer allocations than its count. A failed one still counts.
-bool has_empty_instance(const state::State& state, const model::Deployment& deployment, const model::Job& job) {
-  if (job.is_system() || deployment.status != model::DeploymentStatus::running) return false;
-  std::map<std::string_view, std::int32_t> held;
+/// How many instances of the groups that are past their canaries have no allocation, and wait for neither room nor a
+/// delayed evaluation. An update may wait for a failed allocation; once that is collected, its instance can be filled.
+std::int64_t empty_instances(const state::State& state, const model::Deployment& deployment, const model::Job& job) {
+  if (job.is_system() || deployment.status != model::DeploymentStatus::running) return 0;
+  std::map<std::string_view, std::int64_t> held;
   state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (!alloc->server_terminal() && alloc->next_allocation.empty()) ++held[alloc->task_group];
+    const auto follow_up = alloc->server_terminal() ? state.eval(alloc->followup_eval_id) : nullptr;
+    if (alloc->next_allocation.empty() && (!alloc->server_terminal() || (follow_up && !follow_up->terminal())))
+      ++held[alloc->task_group];
     return true;
   });
-  return std::ranges::any_of(job.task_groups, [&](const model::TaskGroup& group) {
-    const auto part = deployment.task_groups.find(group.name);
-    const bool rolls =
-        part != deployment.task_groups.end() && (part->second.promoted || part->second.desired_canaries == 0);
-    return rolls && held[group.name] < group.count.value_or(1);
-  });
+  const auto summary = state.job_summary(job.namespace_, job.id);
+  if (summary != nullptr)
+    for (const auto& [name, totals] : summary->summary) held[name] += totals.queued;
+  std::int64_t empty = 0;
+  for (const auto& [name, part] : deployment.task_groups)
+    if (const model::TaskGroup* const group = job.find_group(name);
+        group && (part.promoted || part.desired_canaries == 0))
+      empty += std::max<std::int64_t>(0, group->count.value_or(1) - held[name]);
+  return empty;
 }
 
-}  // namespace
-
-/// The actions that a deployment's allocations require.
-struct Deployments::Sight {
+/// What a deployment's allocations call for.
+struct AllocVerdicts {
   bool fails = false;
   bool rolls_back = false;
   std::vector<std::string> to_replace;  // unhealthy allocations that may be rescheduled
-  // the latest index at which an allocation became healthy, recovered from a restart or left its instance empty
-  std::uint64_t healthy_since = 0;
+  std::uint64_t changed_at = 0;         // the latest change that may let the scheduler go on
 };
 
-void Deployments::begin(Now now, Effects&) {
-  for (auto it = leader_.state().shortlists().active_deployments().begin(); !it.at_end(); ++it)
-    look_at(it->key, now.instant);
-  // The previous leader may have lost leadership right after a collection.
-  for (const auto& [id, when] : due_) collected_at_[id] = leader_.state().table_index(state::Table::allocs);
-}
-
-void Deployments::applied(Now now, const state::Command& command, const state::Applied& result, Effects&) {
-  // Releasing a job that was not held changes no rows, and must not restart its progress deadline.
-  const auto* const hold = base::get_if<state::HoldJob>(&command);
-  if (hold != nullptr && !hold->held && result.error.empty() && !result.touched.empty()) note_release(now, *hold);
-  if (base::holds_alternative<state::DeleteEvals>(command)) note_collection(now, result);
-  for (const state::Touched& row : result.touched) {
-    if (row.table == state::Table::deployments) look_at(row.key, now.instant + gathering_window);
-    if (row.table != state::Table::allocs || setbacks_.empty()) continue;
-    // The deployment's row does not change when a healthy allocation stops or returns, or when one ends without a
-    // health status.
-    const auto alloc = leader_.state().alloc(row.key);
-    if (alloc != nullptr && setbacks_.contains(alloc->deployment_id) &&
-        (health_of(*alloc).has_value() || alloc->server_terminal()))
-      look_at(alloc->deployment_id, now.instant + gathering_window);
-  }
-}
-
-void Deployments::note_release(Now now, const state::HoldJob& release) {
-  const auto deployment = leader_.state().latest_deployment(release.namespace_, release.job_id);
-  if (deployment == nullptr || !deployment->active()) return;
-  released_at_[deployment->id] = now.wall;
-  look_at(deployment->id, now.instant + gathering_window);
-}
-
-void Deployments::note_collection(Now now, const state::Applied& result) {
-  const state::State& state = leader_.state();
-  for (auto it = state.shortlists().active_deployments().begin(); !it.at_end(); ++it) {
-    const auto deployment = state.deployment(it->key);
-    if (!std::ranges::binary_search(result.touched,
-                                    state::watch::job_allocs(deployment->namespace_, deployment->job_id)))
-      continue;
-    collected_at_[it->key] = state.index();
-    look_at(it->key, now.instant + gathering_window);
-  }
-}
-
-void Deployments::look_at(const std::string& id, Instant when) {
-  const auto [place, fresh] = due_.emplace(id, when);
-  if (!fresh && when < place->second) queue_.erase({std::exchange(place->second, when), id});
-  if (!proposing_.contains(id)) queue_.emplace(place->second, id);
-}
-
-Instant Deployments::deadline() const { return queue_.empty() ? Instant::never() : queue_.begin()->first; }
-
-void Deployments::wake(Now now, Effects& effects) {
-  std::vector<std::string> due;
-  while (due.size() < max_deployments_a_wake && deadline() <= now.instant)
-    due.push_back(std::move(queue_.extract(queue_.begin()).value().second));
-  std::ranges::sort(due);
-  for (const std::string& id : due) {
-    queue_.erase({due_.at(id), id});  // an earlier check may have queued it again
-    due_.erase(id);
-    const auto deployment = leader_.state().deployment(id);
-    if (deployment != nullptr && deployment->active()) {
-      look(now, *deployment, effects);
-    } else {
-      setbacks_.erase(id);
-      released_at_.erase(id);
-      collected_at_.erase(id);
+AllocVerdicts verdicts_of(Now now, const state::State& state, const model::Deployment& deployment,
+                          const model::Job& job) {
+  AllocVerdicts out;
+  state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
+    const auto group = deployment.task_groups.find(alloc->task_group);
+    const auto healthy = health_of(*alloc);
+    if (alloc->deployment_id != deployment.id || group == deployment.task_groups.end()) return true;
+    // The plan that stopped it still waited for its health, so only another evaluation can complete the deployment.
+    if (alloc->server_terminal() && group->second.is_done() && healthy != true)
+      out.changed_at = std::max(out.changed_at, alloc->modify_index);
+    if (!healthy) return true;
+    if (*healthy) {
+      out.changed_at = std::max(out.changed_at, alloc->deployment_status->modify_index);
+      // The scheduler replaces fewer allocations while one is out of service, so it needs an evaluation after a
+      // restart, a reboot or the recovery of a check.
+      if ((alloc->serves() && has_restarted(*alloc)) || scheduler::is_in_service(*alloc))
+        out.changed_at = std::max(out.changed_at, alloc->modify_index);
+      return true;
     }
-  }
-}
-
-void Deployments::look(Now now, const model::Deployment& deployment, Effects& effects) {
-  const auto job = leader_.state().job(deployment.namespace_, deployment.job_id);
-  // The scheduler cancels deployments whose job was deleted, stopped or updated.
-  if (job == nullptr || job->stop || job->version != deployment.job_version ||
-      job->create_index != deployment.job_create_index)
-    return;
-  // A held job gets no placements and cannot make progress. Releasing it restarts the deadline.
-  if (state::is_held(leader_.state(), *job)) return;
-  const Sight sight = sight_of(now, deployment, *job);
-  if (sight.fails) return fail(now, deployment, text::unhealthy, sight.rolls_back, effects);
-
-  if (deployment.status == model::DeploymentStatus::paused) {
-    setbacks_.erase(deployment.id);
-  } else {
-    const std::set<std::string> done = done_groups(leader_.state(), deployment, *job);
-    WallTime timeout;
-    bool rolls_back = false;
-    for (const auto& [name, group] : deployment.task_groups) {
-      WallTime due = progress_due(now, deployment, name, done.contains(name));
-      if (!due.is_set()) continue;
-      if (const auto released = released_at_.find(deployment.id); released != released_at_.end())
-        due = std::max(due, released->second + group.progress_deadline);
-      if (!timeout.is_set() || due < timeout) timeout = due;
-      rolls_back |= group.auto_revert;
+    if (alloc->server_terminal()) return true;  // the allocation is already being stopped
+    // Without a progress deadline, one unhealthy allocation fails the deployment. With a deadline, the allocation is
+    // rescheduled for as long as its reschedule policy allows.
+    if (group->second.progress_deadline <= Duration{} || !scheduler::has_attempts_left(*alloc, now.wall)) {
+      out.fails = true;
+      out.rolls_back |= group->second.auto_revert;
+    } else if (!alloc->desired_transition.reschedule.value_or(false)) {
+      out.to_replace.push_back(alloc->id);
     }
-    if (timeout.is_set() && timeout <= now.wall) return fail(now, deployment, text::no_progress, rolls_back, effects);
-    if (timeout.is_set()) look_at(deployment.id, now.instant + std::min(timeout - now.wall, longest_wait));
-  }
-
-  const bool all_canaries = std::ranges::all_of(deployment.task_groups, [&](const auto& group) {
-    const auto healthy = std::ranges::count_if(group.second.placed_canaries, [&](const std::string& id) {
-      const auto alloc = leader_.state().alloc(id);
-      return alloc != nullptr && alloc->serves() && scheduler::was_healthy(*alloc) &&
-             !scheduler::fails_update_checks(*alloc);
-    });
-    return healthy >= group.second.desired_canaries;
+    return true;
   });
-  if (deployment.promotes_itself() && all_canaries) {
-    log(effects, world::LogLevel::info, "nomad.deployments_watcher", "promoting canaries",
-        {{"deployment_id", deployment.id}, {"job", job->id}});
-    return propose(
-        now, deployment.id,
-        state::PromoteDeployment{deployment.id, {}, evaluation_of(deployment, *job, now, leader_.rng()), now.wall},
-        effects);
-  }
-  if (sight.to_replace.empty() && has_been_evaluated_since(*job, sight.healthy_since)) return;
-  state::UpdateDesiredTransition command;
-  command.time = now.wall;
-  for (const std::string& id : sight.to_replace) command.transitions[id].reschedule = true;
-  command.evals = {evaluation_of(deployment, *job, now, leader_.rng())};
-  propose(now, deployment.id, std::move(command), effects);
+  return out;
 }
 
-WallTime Deployments::progress_due(Now now, const model::Deployment& deployment, const std::string& name,
-                                   bool is_done) {
+/// What the leader has noted about a job's active deployment.
+struct DeploymentNotes {
+  std::string id;
+  WallTime released_at{};  // when the job was last released from a hold
+  bool is_held = false;
+  /// The new progress deadlines of groups that had enough healthy allocations and then lost some.
+  std::map<std::string, WallTime> setbacks{};
+  std::int64_t empty_instances = 0;
+  std::uint64_t emptied_at = 0;  // the index at which that number last grew
+  std::uint64_t evaluated = 0;   // kept, so that collecting an evaluation does not cause another
+};
+
+WallTime last_release(const state::State& state, const model::Job& job) {
+  WallTime out;
+  state.history_of(job.namespace_, job.id, [&](const state::Ref<model::HistoryEntry>& entry) {
+    if (entry->kind == model::HistoryKind::released) out = WallTime{entry->time};
+    return true;
+  });
+  return out;
+}
+
+/// Returns the group's progress deadline. Unset if the group is waiting for nothing or has no deadline.
+WallTime progress_due(Now now, const model::Deployment& deployment, const std::string& name, bool is_done,
+                      std::map<std::string, WallTime>& setbacks) {
   const model::DeploymentState& group = deployment.task_groups.at(name);
-  std::map<std::string, WallTime>& setbacks = setbacks_[deployment.id];
   if (is_done) setbacks.erase(name);
   if (is_done || group.progress_deadline <= Duration{}) return {};
   // `require_progress_by` is set at the first placement. Until then, measure the deadline from the deployment's
@@ -224,85 +158,116 @@ WallTime Deployments::progress_due(Now now, const model::Deployment& deployment,
   return std::max(group.require_progress_by, setback);
 }
 
-Deployments::Sight Deployments::sight_of(Now now, const model::Deployment& deployment, const model::Job& job) const {
-  Sight sight;
-  leader_.state().allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
-    const auto group = deployment.task_groups.find(alloc->task_group);
-    const auto healthy = health_of(*alloc);
-    if (alloc->deployment_id != deployment.id || group == deployment.task_groups.end()) return true;
-    // The plan that stopped it still waited for its health, so only another evaluation can complete the deployment.
-    if (alloc->server_terminal() && group->second.is_done() && healthy != true)
-      sight.healthy_since = std::max(sight.healthy_since, alloc->modify_index);
-    if (!healthy) return true;
-    if (*healthy) {
-      sight.healthy_since = std::max(sight.healthy_since, alloc->deployment_status->modify_index);
-      // The scheduler replaces fewer allocations while a task waits to restart, so it needs an evaluation after the
-      // restart.
-      if (alloc->serves() && has_restarted(*alloc))
-        sight.healthy_since = std::max(sight.healthy_since, alloc->modify_index);
-      // The same holds after a check has recovered, and after a reboot, which does not count as a restart.
-      if (scheduler::is_in_service(*alloc)) sight.healthy_since = std::max(sight.healthy_since, alloc->modify_index);
-      return true;
-    }
-    if (alloc->server_terminal()) return true;  // the allocation is already being stopped
-    // Without a progress deadline, one unhealthy allocation fails the deployment. With a deadline, the allocation is
-    // rescheduled for as long as its reschedule policy allows.
-    if (group->second.progress_deadline <= Duration{} || !scheduler::has_attempts_left(*alloc, now.wall)) {
-      sight.fails = true;
-      sight.rolls_back |= group->second.auto_revert;
-    } else if (!alloc->desired_transition.reschedule.value_or(false)) {
-      sight.to_replace.push_back(alloc->id);
-    }
-    return true;
-  });
-  // An update may wait for an instance whose allocation has failed. Once that is collected, the instance can be filled.
-  if (const auto collected = collected_at_.find(deployment.id);
-      collected != collected_at_.end() && has_empty_instance(leader_.state(), deployment, job))
-    sight.healthy_since = std::max(sight.healthy_since, collected->second);
-  return sight;
+struct ProgressDeadline {
+  WallTime time;
+  bool rolls_back = false;
+};
+
+ProgressDeadline progress_deadline(Now now, const state::State& state, const model::Deployment& deployment,
+                                   const model::Job& job, DeploymentNotes& notes) {
+  ProgressDeadline out;
+  if (deployment.status == model::DeploymentStatus::paused) {
+    notes.setbacks.clear();
+    return out;
+  }
+  const std::set<std::string> done = done_groups(state, deployment, job);
+  for (const auto& [name, group] : deployment.task_groups) {
+    WallTime due = progress_due(now, deployment, name, done.contains(name), notes.setbacks);
+    if (!due.is_set()) continue;
+    if (notes.released_at.is_set()) due = std::max(due, notes.released_at + group.progress_deadline);
+    if (!out.time.is_set() || due < out.time) out.time = due;
+    out.rolls_back |= group.auto_revert;
+  }
+  return out;
 }
 
-bool Deployments::has_been_evaluated_since(const model::Job& job, std::uint64_t index) const {
-  if (index == 0) return true;
-  const auto gate = state::gate_of(leader_.state(), job);
-  bool found = false;
-  leader_.state().evals_of_job(job.namespace_, job.id, [&](const state::Ref<model::Evaluation>& eval) {
-    const bool is_delayed = eval->status == model::EvalStatus::pending && eval->wait_until.is_set();
-    if (gate != nullptr && gate->update != nullptr && gate->eval_id == eval->id) return true;  // it has not run
-    found = eval->status != model::EvalStatus::canceled && !is_delayed &&
-            (eval->snapshot_index != 0 ? eval->snapshot_index : eval->create_index) >= index;
-    return !found;
+bool are_canaries_ready(const state::State& state, const model::Deployment& deployment) {
+  return std::ranges::all_of(deployment.task_groups, [&](const auto& group) {
+    const auto healthy = std::ranges::count_if(group.second.placed_canaries, [&](const std::string& id) {
+      const auto alloc = state.alloc(id);
+      return alloc != nullptr && alloc->serves() && scheduler::was_healthy(*alloc) &&
+             !scheduler::fails_update_checks(*alloc);
+    });
+    return healthy >= group.second.desired_canaries;
   });
-  return found;
 }
 
-void Deployments::fail(Now now, const model::Deployment& deployment, std::string_view why, bool rolls_back,
-                       Effects& effects) {
-  Rollback rollback = rollback_of(leader_.state(), deployment, why, rolls_back, now.wall);
-  log(effects, world::LogLevel::warn, "nomad.deployments_watcher", "deployment failed",
-      {{"deployment_id", deployment.id}, {"job", deployment.job_id}, {"reason", rollback.description}});
-  const auto job = leader_.state().job(deployment.namespace_, deployment.job_id);
+Decision failure(Now now, Leader& leader, const model::Deployment& deployment, const model::Job& job,
+                 std::string_view why, bool rolls_back) {
+  Rollback rollback = rollback_of(leader.state(), deployment, why, rolls_back, now.wall);
+  Decision out{.notes = {{world::LogLevel::warn,
+                          "nomad.deployments_watcher",
+                          "deployment failed",
+                          {{"deployment_id", deployment.id}, {"job", job.id}, {"reason", rollback.description}}}}};
   state::UpdateDeployment command{.deployment_id = deployment.id, .healthy = {}, .unhealthy = {}};
   command.change =
       model::DeploymentChange{deployment.id, model::DeploymentStatus::failed, std::move(rollback.description)};
   command.job = std::move(rollback.job);
   command.only_if_current = command.job != nullptr;
-  command.eval = evaluation_of(deployment, *job, now, leader_.rng());
+  command.eval = evaluation_of(deployment, job, now, leader.rng());
   command.time = now.wall;
-  propose(now, deployment.id, std::move(command), effects);
+  out.commands.emplace_back(std::move(command));
+  return out;
 }
 
-// Proposes the command, and then checks the deployment again even if the proposal failed, because the state may have
-// changed.
-void Deployments::propose(Now now, const std::string& id, state::Command command, Effects& effects) {
-  if (!leader_.knows(level_of_deployments)) return look_at(id, now.instant + longest_wait);
-  proposing_.insert(id);
-  if (const auto due = due_.find(id); due != due_.end()) queue_.erase({due->second, id});
-  const auto then = [this, id](Now at, const Outcome& outcome, Effects&) {
-    proposing_.erase(id);
-    look_at(id, at.instant + (outcome.is_applied() ? gathering_window : 1s));
-  };
-  leader_.propose(now, std::move(command), {.then = then}, effects);
+Decision next_deployment_step(Now now, Leader& leader, const model::Deployment& deployment, const model::Job& job,
+                              DeploymentNotes& notes) {
+  const state::State& state = leader.state();
+  AllocVerdicts verdicts = verdicts_of(now, state, deployment, job);
+  if (verdicts.fails) return failure(now, leader, deployment, job, text::unhealthy, verdicts.rolls_back);
+  const ProgressDeadline deadline = progress_deadline(now, state, deployment, job, notes);
+  if (deadline.time.is_set() && deadline.time <= now.wall)
+    return failure(now, leader, deployment, job, text::no_progress, deadline.rolls_back);
+  if (deployment.promotes_itself() && are_canaries_ready(state, deployment))
+    return {.commands = {state::PromoteDeployment{
+                deployment.id, {}, evaluation_of(deployment, job, now, leader.rng()), now.wall}},
+            .notes = {{world::LogLevel::info,
+                       "nomad.deployments_watcher",
+                       "promoting canaries",
+                       {{"deployment_id", deployment.id}, {"job", job.id}}}}};
+
+  if (!has_due_evaluation(state, job)) {
+    const std::int64_t empty = empty_instances(state, deployment, job);
+    if (std::exchange(notes.empty_instances, empty) < empty) notes.emptied_at = state.table_index(state::Table::allocs);
+    if (empty > 0) verdicts.changed_at = std::max(verdicts.changed_at, notes.emptied_at);
+    notes.evaluated = std::max(notes.evaluated, evaluated_index(state, job));
+  }
+  if (verdicts.to_replace.empty() &&
+      (verdicts.changed_at <= notes.evaluated || verdicts.changed_at <= evaluated_index(state, job)))
+    return {.waits = true, .alarm = deadline.time};
+  state::UpdateDesiredTransition command{{}, {evaluation_of(deployment, job, now, leader.rng())}, now.wall};
+  for (const std::string& id : verdicts.to_replace) command.transitions[id].reschedule = true;
+  return {.commands = {std::move(command)}};
+}
+
+}  // namespace
+
+void Deployments::all_keys(VisitKey visit) {
+  for (auto it = state().shortlists().active_deployments().begin(); !it.at_end(); ++it)
+    keys_of(state::watch::deployment(it->key), visit);
+}
+
+void Deployments::keys_of(const state::Touched& row, VisitKey visit) {
+  followed_jobs_of(row, visit);
+  if (row.table == state::Table::deployments && state().shortlists().active_deployments().contains(row.key))
+    visit_touched_jobs(state(), row, visit);
+}
+
+Decision Deployments::decide(Now now, const std::string& key, Memory& memory) {
+  const auto job = state().row<state::Jobs>(key);
+  const auto deployment = job != nullptr ? state().latest_deployment(job->namespace_, job->id) : nullptr;
+  if (deployment == nullptr || !deployment->active()) return {};
+  // The scheduler cancels deployments whose job was deleted, stopped or updated.
+  if (job->stop || job->version != deployment->job_version || job->create_index != deployment->job_create_index)
+    return {};
+  auto& notes = memory.as<DeploymentNotes>();
+  if (notes.id != deployment->id) notes = {deployment->id, last_release(state(), *job)};
+  // A held job gets no placements and cannot make progress. Releasing it restarts the deadline.
+  if (std::exchange(notes.is_held, state::is_held(state(), *job))) notes.released_at = now.wall;
+  if (notes.is_held) return {.waits = true};
+  Decision step = next_deployment_step(now, leader(), *deployment, *job, notes);
+  if (step.acts() && !leader().knows(level_of_deployments)) return {.again = now.instant + longest_wait};
+  return step;
 }
 
 }  // namespace core::server

@@ -5,7 +5,9 @@
 
 #include <gtest/gtest.h>
 
+#include "core/state/watch.hpp"
 #include "tests/core/scheduler/web_job.hpp"
+#include "tests/core/server/decision_table.hpp"
 
 namespace core::server {
 namespace {
@@ -80,6 +82,101 @@ class DeploymentWatcher : public testing::Test, public tests::WebJob, public Lea
   Deployments watcher_{*this};
 };
 
+TEST_F(DeploymentWatcher, Decides) {
+  deploy(service(2, "a"));
+  const auto update = [&](std::int32_t canaries, bool auto_promote = false) {
+    model::Job job = with_deadline(service(2, "b", 1, canaries));
+    job.task_groups[0].update->auto_promote = auto_promote;
+    world.run(job);
+  };
+  const auto judge = [&](bool healthy) { report_health(of_release("b").at(0)->id, healthy); };
+  const auto wait = [&] { world.now = world.now + 11min; };
+  const auto collect_old = [&] {
+    world.report(of_release("a").at(0)->id, model::ClientStatus::failed);
+    state::DeleteEvals garbage;
+    for (const auto& alloc : world.allocs("web"))
+      if (alloc->client_terminal()) garbage.alloc_ids.push_back(alloc->id);
+    world.apply(garbage);
+  };
+  tests::expect_decisions<Deployments>(world, {
+                                                  {"no deployment is active", {}, ""},
+                                                  {"the first batch is starting", [&] { update(0); }, ""},
+                                                  {"it is healthy",
+                                                   [&] {
+                                                     update(0);
+                                                     judge(true);
+                                                   },
+                                                   "evaluate web (deployment-watcher)"},
+                                                  {"an evaluation has seen that",
+                                                   [&] {
+                                                     update(0);
+                                                     judge(true);
+                                                     evaluate();
+                                                   },
+                                                   ""},
+                                                  {"it is unhealthy",
+                                                   [&] {
+                                                     update(0);
+                                                     judge(false);
+                                                   },
+                                                   "reschedule 1, evaluate web (deployment-watcher)"},
+                                                  {"the same without a deadline",
+                                                   [&] {
+                                                     world.run(service(2, "b"));
+                                                     judge(false);
+                                                   },
+                                                   "Failed due to unhealthy allocations"},
+                                                  {"the deadline has passed",
+                                                   [&] {
+                                                     update(0);
+                                                     wait();
+                                                   },
+                                                   "Failed due to progress deadline"},
+                                                  {"the same while it is paused",
+                                                   [&] {
+                                                     update(0);
+                                                     set_deployment(DeploymentStatus::paused);
+                                                     wait();
+                                                   },
+                                                   ""},
+                                                  {"a failed instance was collected",
+                                                   [&] {
+                                                     update(0);
+                                                     collect_old();
+                                                   },
+                                                   "evaluate web (deployment-watcher)"},
+                                                  {"a canary waits for an operator",
+                                                   [&] {
+                                                     update(1);
+                                                     judge(true);
+                                                     evaluate();
+                                                     wait();
+                                                   },
+                                                   ""},
+                                                  {"a canary promotes itself",
+                                                   [&] {
+                                                     update(1, true);
+                                                     judge(true);
+                                                   },
+                                                   "promote"},
+                                              });
+}
+
+TEST_F(DeploymentWatcher, ANewLeaderCountsTheDeadlineFromARelease) {
+  world.state.raise_level({state::level_of_history, ""});
+  model::Job job = with_deadline(service(1, "a"));
+  job.datacenters = {"nowhere"};
+  submit(job);
+  set_held(job, true);
+  world.now = world.now + 15min;
+  set_held(job, false);
+  tests::expect_decisions<Deployments>(
+      world, {
+                 {"just released", {}, ""},
+                 {"a whole deadline later", [&] { world.now = world.now + 10min; }, "Failed due to progress deadline"},
+             });
+}
+
 TEST_F(DeploymentWatcher, FailsADeploymentThatPlacesNothingAtItsDeadline) {
   model::Job job = with_deadline(service(1, "a"));
   job.datacenters = {"nowhere"};
@@ -114,7 +211,7 @@ TEST_F(DeploymentWatcher, WaitsForPromotionForEverButNotForACanaryThatHasEnded) 
   ASSERT_EQ(deployment().status, DeploymentStatus::running);
   const std::string canary = of_release("b").at(0)->id;
   crash(canary);
-  touch(state::Table::allocs, canary);
+  touch(state::Table::allocs, state::watch::job_allocs("default", "web").key);
   watch(9min);
   EXPECT_EQ(deployment().status, DeploymentStatus::running);
   watch(2min);
@@ -148,7 +245,7 @@ TEST_F(DeploymentWatcher, LetsTheUpdateGoOnWhenAHealthyAllocationHasRestarted) {
   for (const auto status : {model::ClientStatus::pending, model::ClientStatus::running}) {
     alloc.client_status = status;
     world.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
-    touch(state::Table::allocs, alloc.id);
+    touch(state::Table::allocs, state::watch::job_allocs("default", "web").key);
     watch(5s);
     EXPECT_EQ(of_release("b").size(), status == model::ClientStatus::running ? 2U : 1U);
   }
