@@ -1,0 +1,161 @@
+#include "core/server/leader/gates/gate_lines.hpp"
+
+#include "core/server/leader/gates/batch_queue.hpp"
+#include "core/server/leader/scheduling/evaluations.hpp"
+#include "core/server/leader/touched_job.hpp"
+#include "core/state/cold_tables.hpp"
+#include "core/state/gates.hpp"
+#include "core/state/holds.hpp"
+
+namespace core::server {
+namespace {
+
+std::string line_of_parent(const model::Job& child) {
+  return static_cast<char>(GateLines::of_parent) + state::job_key(child.namespace_, child.parent_id);
+}
+
+std::pair<std::string, std::string> namespace_and_id(const std::string& job_key) {
+  const std::size_t end = job_key.find('\0');
+  return {job_key.substr(0, end), job_key.substr(end + 1)};
+}
+
+// A child has a slot from when it passes the limit until it is dead and its tasks have stopped.
+bool has_slot(const state::State& state, const std::string& key, const model::Job* job) {
+  const auto gate = state.row<state::JobGates>(key);
+  const bool has_passed = gate == nullptr || !gate->blocks() || gate->stage == model::GateStage::queue;
+  if (job != nullptr && has_passed && !job->stop && job->status != model::JobStatus::dead) return true;
+  const auto [namespace_, id] = namespace_and_id(key);
+  return holds_resources(state, namespace_, id);
+}
+
+}  // namespace
+
+void GateLines::read_all(const state::State& state, VisitLine visit) {
+  state.rows<state::JobGates>("", [&](const state::Ref<model::JobGate>& gate) {
+    remove(state::JobGates::key(*gate), visit);
+    add(state, state::JobGates::key(*gate), visit);
+    return true;
+  });
+}
+
+void GateLines::read_again(const state::State& state, const state::Touched& row, VisitLine visit) {
+  const auto read_job = [&](std::string_view job_key) {
+    const std::string key(job_key);
+    remove(key, visit);
+    add(state, key, visit);
+    count_slot(state, key, visit);
+    if (const std::string line = static_cast<char>(of_parent) + key; slots_.contains(line)) visit(line);
+    judge_awaited(state, key, visit);
+  };
+  if (row.table == state::Table::node_pools) {
+    const std::string line = static_cast<char>(of_pool) + row.key;
+    if (!queues_.contains(line)) return;
+    read_all(state, visit);
+    visit(line);
+    if (const auto pool = state.row<state::NodePools>(row.key); !pool || !pool->batch_queue_config) queues_.erase(line);
+  } else if (row.table == state::Table::job_gates) {
+    read_job(row.key);
+  } else if (row.table == state::Table::nodes ? !awaited_.empty() : !waiters_.empty() || !slots_.empty()) {
+    visit_touched_jobs(state, row, read_job);
+  } else if (row.table == state::Table::job_summaries && state.row<state::JobGates>(row.key) != nullptr) {
+    read_job(row.key);  // the only waiting job may have been released from a hold
+  }
+}
+
+const GateLines::Waiter* GateLines::waiter_in(const std::string& line) const {
+  const auto found = waiters_.find(line.substr(1 + sizeof(std::uint64_t)));
+  return found != waiters_.end() && found->second.line == line ? &found->second : nullptr;
+}
+
+const GateLines::Slots* GateLines::slots_of(const std::string& line) const {
+  const auto found = slots_.find(line);
+  return found != slots_.end() ? &found->second : nullptr;
+}
+
+void GateLines::add(const state::State& state, const std::string& key, VisitLine visit) {
+  const auto gate = state.row<state::JobGates>(key);
+  if (gate == nullptr || gate->stage == model::GateStage::failed) return;
+  const auto job = state::waiting_version(state, *gate);
+  // A job that an operator holds keeps its place, and lets the others pass.
+  if (job == nullptr || (gate->waits() && state::is_held(state, *job))) return;
+  const Order order{gate->create_index, key};
+  Waiter& waiter = waiters_[key] = {gate, job, static_cast<char>(of_job) + state::sortable(order.first) + key};
+  const auto pool = state.row<state::NodePools>(job->node_pool);
+  if (gate->stage == model::GateStage::dependency) {
+    for (const model::JobDependency& one : dependencies_of(*job)) {
+      Awaited& awaited = awaited_[state::job_key(job->namespace_, one.name)][one.status];
+      if (awaited.by.empty()) awaited.state = dependency_state(state, job->namespace_, one);
+      awaited.by.insert(waiter.line);
+    }
+  } else if (gate->stage == model::GateStage::limit) {
+    waiter.line = line_of_parent(*job);
+    const auto [slots, is_new] = slots_.try_emplace(waiter.line);
+    slots->second.waiting.insert(order);
+    if (is_new)
+      state.hot_jobs(job->namespace_, job->parent_id + "/", [&](const state::Ref<model::Job>& child) {
+        count_slot(state, state::Jobs::key(*child), visit);
+        return true;
+      });
+  } else if (const auto tenant = state::queue_tenant(pool.get(), *job)) {
+    waiter.line = static_cast<char>(of_pool) + job->node_pool;
+    waiter.rank = Rank{*tenant, queue_priority(*pool, *job, {}, {}).total()};
+    Queue& queue = queues_[waiter.line];
+    (gate->waits() ? queue.waiting[*waiter.rank] : queue.placing).insert(order);
+  }
+  visit(waiter.line);
+}
+
+void GateLines::remove(const std::string& key, VisitLine visit) {
+  const auto removed = waiters_.extract(key);
+  if (!removed) return;
+  const Waiter& waiter = removed.mapped();
+  const Order order{waiter.gate->create_index, key};
+  if (waiter.gate->stage == model::GateStage::dependency) {
+    for (const model::JobDependency& one : dependencies_of(*waiter.job)) {
+      const auto by_status = awaited_.try_emplace(state::job_key(waiter.job->namespace_, one.name)).first;
+      by_status->second[one.status].by.erase(waiter.line);
+      if (by_status->second[one.status].by.empty()) by_status->second.erase(one.status);
+      if (by_status->second.empty()) awaited_.erase(by_status);
+    }
+  } else if (waiter.gate->stage == model::GateStage::limit) {
+    Slots& slots = slots_.at(waiter.line);
+    slots.waiting.erase(order);
+    if (slots.waiting.empty() && slots.taken == 0) slots_.erase(waiter.line);
+  } else if (waiter.rank && queues_.contains(waiter.line)) {
+    Queue& queue = queues_.at(waiter.line);
+    queue.placing.erase(order);
+    queue.waiting[*waiter.rank].erase(order);
+    if (queue.waiting[*waiter.rank].empty()) queue.waiting.erase(*waiter.rank);
+  }
+  visit(waiter.line);
+}
+
+void GateLines::count_slot(const state::State& state, const std::string& key, VisitLine visit) {
+  const auto job = state.row<state::Jobs>(key);
+  const auto held = slot_holders_.find(key);
+  const bool had_slot = held != slot_holders_.end();
+  if (!had_slot && job == nullptr) return;
+  const auto slots = slots_.find(had_slot ? held->second : line_of_parent(*job));
+  if (slots == slots_.end() || has_slot(state, key, job.get()) == had_slot) return;
+  slots->second.taken += had_slot ? -1 : 1;
+  visit(slots->first);
+  if (had_slot)
+    slot_holders_.erase(held);
+  else
+    slot_holders_.emplace(key, slots->first);
+  if (slots->second.waiting.empty() && slots->second.taken == 0) slots_.erase(slots);
+}
+
+// Thousands of jobs may wait for one, so only a new verdict reaches them.
+void GateLines::judge_awaited(const state::State& state, const std::string& key, VisitLine visit) {
+  const auto found = awaited_.find(key);
+  if (found == awaited_.end()) return;
+  const auto [namespace_, id] = namespace_and_id(key);
+  for (auto& [status, awaited] : found->second) {
+    const DependencyState before = std::exchange(awaited.state, dependency_state(state, namespace_, {id, status}));
+    if (before.verdict != awaited.state.verdict)
+      for (const std::string& line : awaited.by) visit(line);
+  }
+}
+
+}  // namespace core::server
