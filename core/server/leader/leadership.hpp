@@ -25,7 +25,7 @@
 #include "core/server/leader/rebalancing.hpp"
 #include "core/server/leader/replication.hpp"
 #include "core/server/leader/rolling_restarts.hpp"
-#include "core/server/leader/scheduling/missed_evaluations.hpp"
+#include "core/server/leader/scheduling/owed_evaluations.hpp"
 #include "core/server/leader/scheduling/scheduling.hpp"
 #include "core/server/leader/unresponsive_nodes.hpp"
 #include "core/server/leader/variable_locks.hpp"
@@ -111,7 +111,7 @@ class DutyList {
 
 class Leadership : public DutyList<Restoring, Nodes, UnresponsiveNodes, PeerSet, Drains, HandoverWatch, Deployments,
                                    Launches, Collection, Keyring, Certificates, VariableLocks, Replication, CsiClaims,
-                                   RollingRestarts, Rebalancing, Gates, Scheduling, MissedEvaluations> {
+                                   RollingRestarts, Rebalancing, Gates, Scheduling, OwedEvaluations> {
  public:
   using DutyList::DutyList;
 

@@ -6,7 +6,7 @@
 #include "core/server/leader/garbage.hpp"
 #include "core/server/leader/launches.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
-#include "core/server/leader/scheduling/missed_evaluations.hpp"
+#include "core/server/leader/scheduling/owed_evaluations.hpp"
 #include "core/server/leader/scheduling/scheduling.hpp"
 #include "core/server/requests/alloc_waits.hpp"
 #include "tests/core/server/duty_bench.hpp"
@@ -76,7 +76,7 @@ std::size_t rows_read_by_a_new_leader(const World& world) {
 TEST(EndedCost, ANewLeaderReadsNoEndedRow) {
   const World world = with_ended_jobs();
   EXPECT_EQ(rows_read_by_a_new_leader<server::Scheduling>(world), 0U);
-  EXPECT_EQ(rows_read_by_a_new_leader<server::MissedEvaluations>(world), 0U);
+  EXPECT_EQ(rows_read_by_a_new_leader<server::OwedEvaluations>(world), 0U);
   EXPECT_EQ(rows_read_by_a_new_leader<server::Launches>(world), 0U);
 }
 

@@ -4,9 +4,9 @@
 #include <gtest/gtest.h>
 
 #include "core/server/leader/garbage.hpp"
-#include "core/server/leader/scheduling/missed_evaluations.hpp"
+#include "core/server/leader/scheduling/owed_evaluations.hpp"
 #include "core/server/leader/scheduling/scheduling.hpp"
-#include "tests/core/server/duty_bench.hpp"
+#include "tests/core/server/decision_table.hpp"
 
 namespace {
 using namespace tests;
@@ -14,7 +14,7 @@ using model::ClientStatus;
 using model::EvalTrigger;
 
 struct Evaluations : testing::Test {
-  DutyBench<core::server::MissedEvaluations> bench;
+  DutyBench<core::server::OwedEvaluations> bench;
   World& world = bench.world;
   Evaluations() { world.add_nodes(1); }
 
@@ -34,11 +34,87 @@ struct Evaluations : testing::Test {
     alloc.deployment_status = model::AllocDeploymentStatus{.healthy = healthy};
     return core::server::evaluations_of_updates(world.state, {alloc}, bench.now(), world.rng).size();
   }
+  std::size_t proposed() {
+    bench.wait(1s);
+    return bench.proposed.size();
+  }
   void run_proposed() {
+    bench.wait(1s);
     bench.commit();
     for (const auto& eval : world.evals(model::EvalStatus::pending)) world.process(*eval);
   }
 };
+
+TEST_F(Evaluations, AreOwedForWhatNoneHasSeen) {
+  using core::server::OwedEvaluations;
+  const auto add_node = [&](const char* kernel, const char* datacenter = "dc1") {
+    model::Node node = make_node("n1");
+    node.attributes["kernel.name"] = kernel;
+    node.datacenter = datacenter;
+    world.add(node);
+  };
+  const auto evaluate = [&] { return world.new_eval("job", EvalTrigger::node_update); };
+  const auto lose_node = [&] { world.set_status("n0", model::NodeStatus::down); };
+  constexpr const char* owed = "evaluate job (node-update)";
+  model::Job system = job_of("system");
+  system.constraints = {{"${attr.kernel.name}", "linux", "="}};
+  const auto crash = [&] {
+    world.report(world.live("job").at(0)->id, ClientStatus::failed);
+    world.add(make_node("n0"));
+  };
+  expect_decisions<OwedEvaluations>(world, {
+                                               {"a service runs",
+                                                [&] {
+                                                  world.run(job_of("service"));
+                                                  add_node("linux");
+                                                },
+                                                ""},
+                                               {"its node is down",
+                                                [&] {
+                                                  world.run(job_of("service"));
+                                                  lose_node();
+                                                },
+                                                owed},
+                                               {"an evaluation is pending",
+                                                [&] {
+                                                  world.run(job_of("service"));
+                                                  evaluate();
+                                                  lose_node();
+                                                },
+                                                ""},
+                                               {"it has run",
+                                                [&] {
+                                                  world.run(job_of("service"));
+                                                  lose_node();
+                                                  world.process(evaluate());
+                                                },
+                                                ""},
+                                               {"a node lacks a system job",
+                                                [&] {
+                                                  world.run(system);
+                                                  add_node("linux");
+                                                },
+                                                owed},
+                                               {"that node does not meet a constraint",
+                                                [&] {
+                                                  world.run(system);
+                                                  add_node("plan9");
+                                                },
+                                                ""},
+                                               {"that node is in another datacenter",
+                                                [&] {
+                                                  world.run(system);
+                                                  add_node("linux", "dc2");
+                                                },
+                                                ""},
+                                               {"a system allocation has failed",
+                                                [&] {
+                                                  world.run(system);
+                                                  crash();
+                                                },
+                                                ""},
+                                           });
+}
 
 TEST_F(Evaluations, ASysbatchJobFollowsNodesUntilItIsDead) {
   world.run(job_of("sysbatch"));
@@ -84,7 +160,7 @@ TEST_F(Evaluations, ASystemJobReachesANodeThatGotReadyWhileItWasRegistered) {
   run_proposed();
   EXPECT_EQ(world.live("job").size(), 1U);
   bench.apply(state::UpdateNodeStatus{"n0", model::NodeStatus::ready, std::nullopt, {}, world.now + 1s});
-  EXPECT_TRUE(bench.proposed.empty()) << "a later command has seen the job";
+  EXPECT_EQ(proposed(), 0U) << "the node has the job";
 }
 
 TEST_F(Evaluations, ASysbatchJobStopsWaitingForRoomOnAnIneligibleNode) {
@@ -103,9 +179,7 @@ TEST_F(Evaluations, AllocationsOfACollectedNodeBecomeLostAlsoUnderTheNextLeader)
   world.process(world.new_eval("job", EvalTrigger::node_update));
   bench.apply(core::server::garbage_of(world.state, world.now, core::server::at_once));
   EXPECT_EQ(world.state.node("n0"), nullptr);
-  EXPECT_EQ(bench.proposed.size(), 1U);
-  bench.proposed.clear();
-  bench.begin();
+  expect_decisions<core::server::OwedEvaluations>(world, {{"a new leader", {}, "evaluate job (node-update)"}});
   run_proposed();
   EXPECT_EQ(world.allocs("job").at(0)->client_status, ClientStatus::lost);
 }
@@ -118,6 +192,9 @@ struct PlanBesideANodesEnd : Evaluations, testing::WithParamInterface<std::strin
   PlanBesideANodesEnd() {
     const model::Evaluation eval = world.submit(job_of("service"));
     const model::Plan planned = world.plan(eval).plan;
+    model::Evaluation done = eval;
+    done.status = model::EvalStatus::complete;
+    world.apply(state::UpdateEvals{{done}, world.now});
     plan = state::ApplyPlanResult{eval.id, planned.job, {}, planned.placements, {}, world.now};
     EXPECT_EQ(of_node(), 0U);
     const auto status = GetParam() == "down" ? model::NodeStatus::down : model::NodeStatus::disconnected;
@@ -126,7 +203,7 @@ struct PlanBesideANodesEnd : Evaluations, testing::WithParamInterface<std::strin
   }
 
   void expect_one_evaluation_to_notice() {
-    EXPECT_EQ(bench.proposed.size(), 1U);
+    EXPECT_EQ(proposed(), 1U);
     run_proposed();
     const ClientStatus status = world.allocs("job").at(0)->client_status;
     EXPECT_TRUE(status == ClientStatus::lost || status == ClientStatus::unknown);
@@ -136,7 +213,7 @@ INSTANTIATE_TEST_SUITE_P(Ends, PlanBesideANodesEnd, testing::Values("down", "dis
 
 TEST_P(PlanBesideANodesEnd, IsEvaluatedIfThePlanComesFirst) {
   bench.apply(plan);
-  EXPECT_TRUE(bench.proposed.empty());
+  EXPECT_EQ(proposed(), 0U);
   bench.apply(end);
   expect_one_evaluation_to_notice();
 }

@@ -1,11 +1,13 @@
 // What a leader does on the event loop costs the same with ten times as many rows. A visit to a row needs no heap
 // memory, so these tests count instructions.
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include <gtest/gtest.h>
+#include <boost/mp11.hpp>
 
 #include "core/keyring/root_keys.hpp"
 #include "core/server/leader/collection.hpp"
@@ -16,7 +18,7 @@
 #include "core/server/leader/launches.hpp"
 #include "core/server/leader/nodes.hpp"
 #include "core/server/leader/rolling_restarts.hpp"
-#include "core/server/leader/scheduling/missed_evaluations.hpp"
+#include "core/server/leader/scheduling/owed_evaluations.hpp"
 #include "tests/core/server/duty_bench.hpp"
 #include "tests/support/instruction_count.hpp"
 
@@ -25,8 +27,9 @@ namespace {
 
 namespace server = core::server;
 
-/// Adds a job with a deployment, and with `count` allocations on the node "n0".
-void add_job(World& world, const std::string& id, int count, model::DeploymentStatus status) {
+/// Adds a job with a deployment, and with `count` allocations on one node.
+void add_job(World& world, const std::string& id, int count, model::DeploymentStatus status,
+             const std::string& node = "n0") {
   const model::Evaluation eval = world.submit(make_job(id, count));
   state::ApplyPlanResult plan{.eval_id = eval.id, .job = world.state.job("default", id), .time = world.now};
   model::Deployment deployment;
@@ -41,7 +44,7 @@ void add_job(World& world, const std::string& id, int count, model::DeploymentSt
     alloc.id = world.rng.uuid();
     alloc.name = id + ".web[" + std::to_string(number) + "]";
     alloc.task_group = "web";
-    alloc.node_id = "n0";
+    alloc.node_id = node;
     alloc.eval_id = eval.id;
   }
   world.apply(plan);
@@ -92,7 +95,7 @@ TEST_F(LeaderGrowth, ANewLeaderReadsNoJobAllocationOrDeployment) {
   expect_same_start<server::HandoverWatch>("handovers");
   expect_same_start<server::Launches>("launches");
   expect_same_start<server::RollingRestarts>("rolling restarts");
-  expect_same_start<server::MissedEvaluations>("missed evaluations");
+  expect_same_start<server::OwedEvaluations>("owed evaluations");
 }
 
 TEST_F(LeaderGrowth, GarbageIsFoundOffTheEventLoop) {
@@ -122,6 +125,46 @@ TEST_F(LeaderGrowth, ActiveDeploymentsAddNothingToAnEvent) {
     return instructions_of([&] { bench.duty.deadline(); }).value_or(0);
   };
   EXPECT_LT(cost_with(100), cost_with(10) + 100);
+}
+
+// Each job has an active deployment and a draining node, so every duty follows all of them.
+TEST_F(LeaderGrowth, AWriteCostsTheSameBesideMoreJobsDrainsAndDeployments) {
+  const auto cost_with = []<class Duty>(int jobs, std::type_identity<Duty>) {
+    DutyBench<Duty> bench;
+    World& world = bench.world;
+    for (int number = 0; number < jobs; ++number) {
+      const std::string node = "n" + std::to_string(number);
+      world.add(make_node(node));
+      add_job(world, "job-" + std::to_string(number), 2, model::DeploymentStatus::running, node);
+      world.apply(state::DrainNode{.node_id = node, .drain = model::DrainStrategy{}, .meta = {}});
+    }
+    const auto settle = [&] {
+      while (bench.duty.deadline() <= bench.now().instant + 1s) {
+        bench.wait(1s);
+        bench.commit();
+      }
+    };
+    bench.begin();
+    settle();
+    model::Allocation report = *world.live("job-0").at(0);
+    report.client_status = model::ClientStatus::running;
+    const std::array<state::Command, 2> writes{
+        state::UpdateAllocsFromClient{{report}, {}, world.now},
+        state::UpdateNodeStatus{"n0", model::NodeStatus::down, {}, {}, world.now}};
+    std::vector<state::Applied> results;
+    results.reserve(writes.size());
+    for (const state::Command& write : writes) results.push_back(world.state.apply(++world.index, write));
+    return instructions_of([&] {
+             for (std::size_t at = 0; at < writes.size(); ++at)
+               bench.duty.applied(bench.now(), writes.at(at), results[at], bench.effects());
+             bench.wait(1s);
+           })
+        .value_or(0);
+  };
+  boost::mp11::mp_for_each<boost::mp11::mp_transform<
+      std::type_identity, boost::mp11::mp_list<server::Drains, server::Deployments, server::HandoverWatch,
+                                               server::RollingRestarts, server::Launches, server::OwedEvaluations>>>(
+      [&](auto duty) { EXPECT_LT(cost_with(200, duty), cost_with(20, duty) * 3 / 2 + 500) << typeid(duty).name(); });
 }
 
 TEST(LargeCollection, ProposesWhatItsComputationFinds) {

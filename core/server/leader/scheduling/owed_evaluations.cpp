@@ -1,0 +1,140 @@
+#include "core/server/leader/scheduling/owed_evaluations.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "core/scheduler/feasibility.hpp"
+#include "core/scheduler/job_diff.hpp"
+#include "core/server/leader/job_rows.hpp"
+#include "core/server/leader/scheduling/evaluations.hpp"
+#include "core/server/leader/touched_job.hpp"
+#include "core/state/gates.hpp"
+#include "core/state/holds.hpp"
+#include "core/state/shortlists.hpp"
+
+namespace core::server {
+namespace {
+
+using JobAllocs = std::vector<const model::Allocation*>;
+
+bool is_unresponsive(const model::Node* node) {
+  return node == nullptr || node->status == model::NodeStatus::down || node->status == model::NodeStatus::disconnected;
+}
+
+// Whether the allocation's node is gone or unresponsive, and the scheduler has yet to mark it lost or unknown.
+bool is_orphan(const model::Allocation& alloc, const model::Node* node) {
+  if (alloc.client_terminal()) return false;
+  if (node == nullptr) return true;
+  return is_unresponsive(node) && alloc.client_status != model::ClientStatus::unknown &&
+         (node->status == model::NodeStatus::down || !alloc.server_terminal());
+}
+
+void jobs_with_orphans(const state::State& state, std::string_view node_id,
+                       base::FunctionRef<void(std::string_view)> visit) {
+  const auto node = state.node(node_id);
+  if (!is_unresponsive(node.get())) return;
+  state.live_allocs_of_node(node_id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (is_orphan(*alloc, node.get())) visit(state::job_key(alloc->namespace_, alloc->job_id));
+    return true;
+  });
+}
+
+void jobs_that_follow_nodes(const state::State& state, base::FunctionRef<void(std::string_view)> visit) {
+  for (auto it = state.shortlists().per_node_jobs().begin(); !it.at_end(); ++it)
+    if (follows_nodes(*it->value)) visit(it->key);
+}
+
+bool waits_for_room(const state::State& state, const model::Job& job) {
+  const auto summary = state.job_summary(job.namespace_, job.id);
+  return summary != nullptr &&
+         std::ranges::any_of(summary->summary, [](const auto& group) { return group.second.queued > 0; });
+}
+
+// An allocation of the current version that has ended by itself still counts, so that a failure causes no loop.
+bool lacks_group(const model::Job& job, const JobAllocs& on_node, const model::Node& node) {
+  if (!scheduler::wants_pool(job, node.node_pool) || !scheduler::wants_datacenter(job, node.datacenter)) return false;
+  return std::ranges::any_of(job.task_groups, [&](const model::TaskGroup& group) {
+    const auto is_there = [&](const model::Allocation* alloc) {
+      const bool has_run = !scheduler::is_older(*alloc, job) && (job.is_sysbatch() || !alloc->server_terminal());
+      return alloc->task_group == group.name && (!alloc->terminal() || has_run);
+    };
+    if (group.count.value_or(1) == 0 || std::ranges::any_of(on_node, is_there)) return false;
+    const scheduler::GroupRules rules(group, false);
+    return scheduler::JobRules(job).refuses(node).empty() && rules.refuses(node).empty() && rules.misses(node).empty();
+  });
+}
+
+/// Returns a node that has changed after `seen` in a way that matters to a system or sysbatch job, or null.
+state::Ref<model::Node> unseen_node(const state::State& state, const model::Job& job, const JobAllocs& allocs,
+                                    std::uint64_t seen) {
+  if (seen >= state.table_index(state::Table::nodes) || state::is_gated(state, job) || state::is_held(state, job))
+    return nullptr;
+  std::map<std::string_view, JobAllocs> by_node;
+  for (const model::Allocation* const alloc : allocs) by_node[alloc->node_id].push_back(alloc);
+  const bool waits = waits_for_room(state, job);
+  state::Ref<model::Node> found;
+  state.nodes("", [&](const state::Ref<model::Node>& node) {
+    // A new node is not ready either, but no job can have waited for it.
+    if (node->modify_index > seen &&
+        (node->ready() ? lacks_group(job, by_node[node->id], *node) : waits && node->create_index <= seen))
+      found = node;
+    return found == nullptr;
+  });
+  return found;
+}
+
+}  // namespace
+
+// Stand-ins are left out, because only a search of all jobs would find them. The reports of their clients carry
+// evaluations.
+void OwedEvaluations::all_keys(VisitKey visit) {
+  for (auto it = state().shortlists().node_uses().begin(); !it.at_end(); ++it)
+    jobs_with_orphans(state(), it->key, visit);
+  jobs_that_follow_nodes(state(), visit);
+}
+
+void OwedEvaluations::keys_of(const state::Touched& row, VisitKey visit) {
+  constexpr std::string_view of_node = "node:";  // see core/state/watch.hpp
+  followed_jobs_of(row, visit);
+  if (row.table == state::Table::nodes) {
+    jobs_with_orphans(state(), row.key, visit);
+    jobs_that_follow_nodes(state(), visit);
+  } else if (row.table == state::Table::allocs && row.key.starts_with(of_node)) {
+    jobs_with_orphans(state(), std::string_view(row.key).substr(of_node.size()), visit);
+  } else if (row.table == state::Table::allocs) {
+    visit_touched_jobs(state(), row, [&](std::string_view key) {
+      if (has_stand_ins(state(), state().row<state::Jobs>(key).get())) visit(key);
+    });
+  } else if (row.table == state::Table::evals && !state().shortlists().per_node_jobs().empty()) {
+    visit_touched_jobs(state(), row, [&](std::string_view key) {
+      if (state().shortlists().per_node_jobs().contains(key)) visit(key);
+    });
+  }
+}
+
+Decision OwedEvaluations::decide(Now now, const std::string& key, Memory& /*memory*/) {
+  const JobAllocs allocs = allocs_of(state(), key);
+  const auto current = state().row<state::Jobs>(key);
+  const auto job = current != nullptr || allocs.empty() ? current : allocs.front()->job;
+  if (job == nullptr) return {};
+  if (has_due_evaluation(state(), *job)) return {.waits = true};
+  const std::uint64_t seen = evaluated_index(state(), *job);
+  const auto evaluation_for = [&](const std::string& node_id) {
+    model::Evaluation eval = evaluation_of(*job, model::EvalTrigger::node_update, now, leader().rng());
+    eval.node_id = node_id;
+    return Decision{.commands = {state::UpdateEvals{{std::move(eval)}, now.wall}}};
+  };
+  const bool stands_in = has_stand_ins(state(), current.get());
+  Decision out;
+  for (const model::Allocation* const alloc : allocs) {
+    const auto node = state().node(alloc->node_id);
+    if (!is_orphan(*alloc, node.get()) && !(stands_in && !alloc->server_terminal())) continue;
+    out.waits = true;
+    const std::uint64_t node_index = node != nullptr ? node->modify_index : state().table_index(state::Table::nodes);
+    if (std::max(alloc->modify_index, node_index) > seen) return evaluation_for(alloc->node_id);
+  }
+  const auto node = current != nullptr && follows_nodes(*job) ? unseen_node(state(), *job, allocs, seen) : nullptr;
+  return node != nullptr ? evaluation_for(node->id) : out;
+}
+
+}  // namespace core::server
