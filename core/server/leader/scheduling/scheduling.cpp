@@ -51,6 +51,12 @@ bool may_free_volumes(const state::State& state, const state::Command& command) 
          base::holds_alternative<state::DeleteHostVolumeClaim>(command);
 }
 
+const model::Evaluation* evaluation_of_job_change(const state::Command& command) {
+  if (const auto* job = base::get_if<state::RegisterJob>(&command)) return job->eval ? &*job->eval : nullptr;
+  const auto* const stop = base::get_if<state::DeregisterJob>(&command);
+  return stop != nullptr && stop->eval ? &*stop->eval : nullptr;
+}
+
 bool is_of_waiting_update(const state::State& state, const model::Evaluation& eval) {
   const auto gate = state.row<state::JobGates>(state::job_key(eval.namespace_, eval.job_id));
   return gate != nullptr && gate->update != nullptr && gate->eval_id == eval.id;
@@ -98,75 +104,43 @@ void Scheduling::add_metrics(std::vector<base::Metric>& out) const {
 
 void Scheduling::look_again_after(Now now, const state::Command& command) {
   if (may_free_volumes(leader_.state(), command)) look_again_at_blocked(now);
-  // With preemption, a job may fit a node that lacks free capacity.
-  if (const auto* const set = base::get_if<state::SetSchedulerConfig>(&command);
-      set != nullptr && set->config.preemption_config.batch_scheduler_enabled)
+  // With preemption, a job may fit a node that lacks free capacity. And a node that is purged, or registers with other
+  // properties, may have left a class that a job waits for.
+  const auto* const set = base::get_if<state::SetSchedulerConfig>(&command);
+  const auto* const registered = base::get_if<state::RegisterNode>(&command);
+  if (set != nullptr || (registered != nullptr && registered->node.status == model::NodeStatus::ready) ||
+      base::holds_alternative<state::DeregisterNodes>(command))
+    run_again(now, blocked_.unblock("", leader_.state().index()));
+  if (set != nullptr && set->config.preemption_config.batch_scheduler_enabled)
     for (const auto& eval : backlog_.evals()) look_again_at_job(now, eval->namespace_, eval->job_id);
 }
 
 void Scheduling::applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) {
+  if (!result.error.empty()) return;
   look_again_after(now, command);
-  base::visit(
-      [&]<class T>(const T& what) {
-        if constexpr (std::same_as<T, state::RegisterNode>) {
-          take(now, what.evals, effects);
-          node_changed(now, what.node.id);
-        } else if constexpr (std::same_as<T, state::UpdateNodeStatus> ||
-                             std::same_as<T, state::UpdateNodeEligibility>) {
-          take(now, what.evals, effects);
-          evaluate_stranded(now, {what.node_id}, what.evals, effects);
-          node_changed(now, what.node_id);
-        } else if constexpr (std::same_as<T, state::UpdateDeployment> || std::same_as<T, state::PromoteDeployment> ||
-                             std::same_as<T, state::LaunchJob> || std::same_as<T, state::HoldJob>) {
-          if (what.eval) take(now, {*what.eval}, effects);
-          if constexpr (std::same_as<T, state::UpdateDeployment>)
-            // While it is paused, repairs use the old version, which may have room where the new one had none.
-            if (const auto deployment = leader_.state().deployment(what.deployment_id); deployment && !what.eval)
-              look_again_at_job(now, deployment->namespace_, deployment->job_id);
-        } else if constexpr (std::same_as<T, state::ChangeGates>) {
-          for (const state::GateChange& change : what.changes)
-            if (change.eval) take(now, {*change.eval}, effects);
-        } else if constexpr (std::same_as<T, state::DrainNode>) {
-          take(now, what.evals, effects);
-          node_changed(now, what.node_id);
-        } else if constexpr (std::same_as<T, state::RegisterJob> || std::same_as<T, state::DeregisterJob>) {
-          // A refused command stores no evaluation that could take the place of the blocked one.
-          if (!what.eval || !result.error.empty()) return;
-          // While an update waits, the running version still needs its blocked evaluation.
-          if (is_of_waiting_update(leader_.state(), *what.eval)) return;
-          if (auto waiting = untrack(what.eval->namespace_, what.eval->job_id))
-            cancel(now, {*waiting}, "canceled because the job was changed", effects);
-          if (const auto stored = leader_.state().eval(what.eval->id)) take(now, stored, effects);
-        } else if constexpr (std::same_as<T, state::DeregisterNodes> || std::same_as<T, state::UpdateEvals> ||
-                             std::same_as<T, state::UpdateDesiredTransition> ||
-                             std::same_as<T, state::UpdateRebalance>) {
-          take(now, what.evals, effects);
-        } else if constexpr (std::same_as<T, state::ApplyPlanResult>) {
-          take(now, what.preemption_evals, effects);
-          std::set<std::string> nodes;
-          for (const model::Allocation& placed : what.placements) nodes.insert(placed.node_id);
-          evaluate_stranded(now, nodes, {}, effects);
-          for (const model::AllocStop& stop : what.stops) capacity_changed(now, stop.node_id);
-        } else if constexpr (std::same_as<T, state::UpdateAllocsFromClient>) {
-          take(now, what.evals, effects);
-          for (const model::Allocation& alloc : what.allocs) {
-            const auto stored = leader_.state().alloc(alloc.id);
-            if (stored == nullptr || !stored->client_terminal()) continue;
-            capacity_changed(now, stored->node_id);
-            // Its node may take nothing. But another version of the job may now fill the instance, and the allocation
-            // no longer counts for distinct_property.
-            const auto node = leader_.state().node(stored->node_id);
-            if (stored->is_migrating() || node == nullptr || !node->ready())
-              look_again_at_job(now, stored->namespace_, stored->job_id);
-          }
-        }
-      },
-      command);
-}
-
-void Scheduling::take(Now now, const std::vector<model::Evaluation>& evals, Effects& effects) {
-  for (const model::Evaluation& eval : evals)
-    if (const auto stored = leader_.state().eval(eval.id)) take(now, stored, effects);
+  // While an update waits, the running version still needs its blocked evaluation.
+  if (const auto* const eval = evaluation_of_job_change(command); eval && !is_of_waiting_update(leader_.state(), *eval))
+    if (auto waiting = untrack(eval->namespace_, eval->job_id))
+      cancel(now, {*waiting}, "canceled because the job was changed", effects);
+  // A plan rewrites its own evaluation, which is still running.
+  const auto* const plan = base::get_if<state::ApplyPlanResult>(&command);
+  for (const state::Touched& row : result.touched) {
+    if (row.table == state::Table::nodes) node_changed(now, row.key);
+    if (row.table == state::Table::allocs || row.table == state::Table::deployments) job_rows_changed(now, row);
+    if (row.table != state::Table::evals || row.key.contains('\0') || (plan != nullptr && row.key == plan->eval_id))
+      continue;
+    if (const auto stored = leader_.state().eval(row.key)) take(now, stored, effects);
+  }
+  if (plan != nullptr) {
+    for (const model::AllocStop& stop : plan->stops) capacity_changed(now, stop.node_id);
+  } else if (const auto* const reports = base::get_if<state::UpdateAllocsFromClient>(&command)) {
+    for (const model::Allocation& alloc : reports->allocs) {
+      const auto stored = leader_.state().alloc(alloc.id);
+      if (stored == nullptr || !stored->client_terminal()) continue;
+      capacity_changed(now, stored->node_id);
+      look_again_at_job(now, stored->namespace_, stored->job_id);  // its node may be closed, but it counted for its job
+    }
+  }
 }
 
 // An evaluation came into the state, or was there when this server began to lead.
@@ -197,24 +171,6 @@ void Scheduling::enqueue(Now now, const model::Evaluation& eval) {
   const auto node = leader_.state().node(eval.node_id);
   if ((node != nullptr && node->ready()) || eval.triggered_by == model::EvalTrigger::alloc_failure)
     broker_.give_precedence(now, eval.id);
-}
-
-// A plan and the end of a node may both be under way at once, and neither then knows of the other: the evaluations
-// that the end of a node calls for were chosen before the plan was applied. Whoever is applied second finds the
-// allocations that were placed on a node that is down.
-void Scheduling::evaluate_stranded(Now now, const std::set<std::string>& node_ids,
-                                   const std::vector<model::Evaluation>& chosen, Effects& effects) {
-  std::set<std::pair<std::string, std::string>> jobs;
-  for (const model::Evaluation& eval : chosen) jobs.emplace(eval.namespace_, eval.job_id);
-  state::UpdateEvals command{{}, now.wall};
-  for (const std::string& id : node_ids) {
-    const auto node = leader_.state().node(id);
-    if (!node || node->status != model::NodeStatus::down) continue;
-    for (model::Evaluation& eval :
-         evaluations_of_node(leader_.state(), *node, model::EvalTrigger::node_update, now, leader_.rng()))
-      if (jobs.emplace(eval.namespace_, eval.job_id).second) command.evals.push_back(std::move(eval));
-  }
-  if (!command.evals.empty()) leader_.propose(now, std::move(command), {}, effects);
 }
 
 void Scheduling::schedule(Now now, Effects& effects) {

@@ -50,16 +50,14 @@ class Scheduling : public Duty {
     Instant submitted{};
   };
 
-  void take(Now now, const std::vector<model::Evaluation>& evals, Effects& effects);
   void take(Now now, const state::Ref<model::Evaluation>& eval, Effects& effects);
-  void evaluate_stranded(Now now, const std::set<std::string>& node_ids, const std::vector<model::Evaluation>& chosen,
-                         Effects& effects);
   void enqueue(Now now, const model::Evaluation& eval);
   BlockedEvals::Blocked block(const state::Ref<model::Evaluation>& eval);
   state::Ref<model::Evaluation> untrack(const std::string& namespace_, const std::string& job_id);
   std::optional<EvalBroker::Delivery> dequeue(Now now);
   void capacity_changed(Now now, const std::string& node_id);
   void node_changed(Now now, const std::string& node_id);
+  void job_rows_changed(Now now, const state::Touched& row);
   void look_again_after(Now now, const state::Command& command);
   void look_again_at_blocked(Now now);
   void look_again_at_job(Now now, const std::string& namespace_, const std::string& job_id);

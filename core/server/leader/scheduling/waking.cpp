@@ -1,7 +1,9 @@
 // The part of Scheduling that keeps blocked evaluations, and wakes them when capacity appears.
 #include <algorithm>
 
+#include "core/server/leader/job_rows.hpp"
 #include "core/server/leader/scheduling/scheduling.hpp"
+#include "core/server/leader/touched_job.hpp"
 
 namespace core::server {
 namespace {
@@ -10,6 +12,17 @@ namespace {
 // outdated. No evaluation has a verdict on the empty class, which therefore wakes all.
 std::string class_to_wake(const model::Node& node) {
   return node.node_resources.devices.empty() ? node.computed_class : "";
+}
+
+// Which version a repair gets, and whom an update may replace, depend on the job's own allocations and deployment.
+bool has_versions(const model::Job* job) { return job != nullptr && job->is_service() && job->version > 0; }
+
+bool has_missed_own_change(const state::State& state, const model::Evaluation& eval) {
+  if (!has_versions(state.job(eval.namespace_, eval.job_id).get())) return false;
+  const auto deployment = state.latest_deployment(eval.namespace_, eval.job_id);
+  return (deployment != nullptr && deployment->modify_index > eval.snapshot_index) ||
+         std::ranges::any_of(allocs_of(state, state::job_key(eval.namespace_, eval.job_id)),
+                             [&](const model::Allocation* alloc) { return alloc->modify_index > eval.snapshot_index; });
 }
 
 }  // namespace
@@ -22,6 +35,9 @@ BlockedEvals::Blocked Scheduling::block(const state::Ref<model::Evaluation>& eva
   else if (earlier == nullptr)
     earlier = blocked_.untrack(eval->namespace_, eval->job_id);
   if (earlier != nullptr && earlier->id != eval->id) out.duplicate = earlier;
+  if (!out.run_now && eval->triggered_by != model::EvalTrigger::max_plan_attempts &&
+      has_missed_own_change(leader_.state(), *eval))
+    out.run_now = blocked_.untrack(eval->namespace_, eval->job_id);
   return out;
 }
 
@@ -61,6 +77,14 @@ void Scheduling::look_again_at_job(Now now, const std::string& namespace_, const
   if (const auto waiting = untrack(namespace_, job_id)) run_again(now, {waiting});
 }
 
+void Scheduling::job_rows_changed(Now now, const state::Touched& row) {
+  if (blocked_.size() == 0) return;
+  visit_touched_jobs(leader_.state(), row, [&](std::string_view key) {
+    if (const auto job = leader_.state().row<state::Jobs>(key); has_versions(job.get()))
+      look_again_at_job(now, job->namespace_, job->id);
+  });
+}
+
 void Scheduling::capacity_changed(Now now, const std::string& node_id) {
   const auto node = leader_.state().node(node_id);
   if (!node || !node->ready()) return;
@@ -68,10 +92,11 @@ void Scheduling::capacity_changed(Now now, const std::string& node_id) {
   run_again(now, blocked_.unblock(node->computed_class, leader_.state().index()));
 }
 
+// A node that closes matters too: a job may have kept an allocation on a draining node only to wait for room there.
 void Scheduling::node_changed(Now now, const std::string& node_id) {
   const auto node = leader_.state().node(node_id);
-  if (!node || !node->ready()) return;
-  backlog_.capacity_changed(leader_.state(), node_id);
+  if (!node || node->status == model::NodeStatus::initializing) return;
+  if (node->ready()) backlog_.capacity_changed(leader_.state(), node_id);
   run_again(now, blocked_.unblock(class_to_wake(*node), leader_.state().index()));
 }
 
