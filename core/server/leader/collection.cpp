@@ -1,5 +1,6 @@
 #include "core/server/leader/collection.hpp"
 
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -10,11 +11,9 @@ namespace {
 
 constexpr std::size_t max_rows_searched_on_loop = 2'000;
 
-}  // namespace
-
-class Collection::Search final : public world::Work {
+class GarbageSearch final : public world::Work {
  public:
-  Search(state::State state, WallTime now, const GarbageConfig& config)
+  GarbageSearch(state::State state, WallTime now, const GarbageConfig& config)
       : state_(std::move(state)), now_(now), config_(config) {}
   void run() override {
     garbage_ = garbage_of(state_, now_, config_);
@@ -29,43 +28,41 @@ class Collection::Search final : public world::Work {
   state::DeleteEvals garbage_;
 };
 
-void Collection::wake(Now now, Effects& effects) {
-  if (deadline() > now.instant) return;
-  const GarbageConfig& config = leader_.config().garbage;
-  look_at_ = now.instant + config.interval;
-  const bool is_authoritative = leader_.config().replication.from.empty();
-  if (state::DeleteRows tokens = ended_tokens(leader_.state(), now.wall, config.tokens, is_authoritative);
-      !tokens.rows.empty())
-    leader_.propose(now, std::move(tokens), {.then = [](Now, const Outcome&, Effects&) {}}, effects);
-  const state::State& state = leader_.state();
-  if (state.job_count() + state.eval_count() + state.alloc_count() + state.node_count() <= max_rows_searched_on_loop)
-    return remove(now, garbage_of(state, now.wall, config), effects);
-  search_ = std::make_shared<Search>(state, now.wall, config);
-  token_ = leader_.next_computation();
-  effects.world.push_back(world::Compute{token_, "find garbage", search_});
-}
+struct CollectionNotes {
+  std::optional<Instant> next;
+  std::shared_ptr<GarbageSearch> search;
+};
+
+}  // namespace
 
 // As for a collection on request, apply() keeps what has come into use again since the search.
-bool Collection::computed(Now now, world::ComputeToken token, Effects& effects) {
-  if (search_ == nullptr || token != token_) return false;
-  remove(now, std::exchange(search_, nullptr)->take(), effects);
-  return true;
-}
-
-void Collection::remove(Now now, state::DeleteEvals garbage, Effects& effects) {
-  const std::size_t size = size_of(garbage);
-  if (size == 0) return;
-  log(effects, world::LogLevel::debug, "nomad", "collecting garbage",
-      {{"evals", std::to_string(garbage.eval_ids.size())},
-       {"allocs", std::to_string(garbage.alloc_ids.size())},
-       {"jobs", std::to_string(garbage.jobs.size())},
-       {"deployments", std::to_string(garbage.deployment_ids.size())},
-       {"nodes", std::to_string(garbage.node_ids.size())}});
-  const auto then = [this, size](Now at, const Outcome& outcome, Effects&) {
-    // There may be more garbage than fits in one log entry.
-    if (outcome.is_applied() && size >= max_garbage_an_entry) look_at_ = at.instant;
-  };
-  leader_.propose(now, std::move(garbage), {.then = then}, effects);
+Decision Collection::decide(Now now, const std::string& key, Memory& memory) {
+  const GarbageConfig& config = leader().config().garbage;
+  auto& [next, search] = memory.as<CollectionNotes>();
+  if (!next || !failure_of(key).error.empty()) next = now.instant + config.interval;
+  if (now.instant < *next) return {.again = *next};
+  const std::size_t rows = state().job_count() + state().eval_count() + state().alloc_count() + state().node_count();
+  if (search == nullptr && rows > max_rows_searched_on_loop) {
+    search = std::make_shared<GarbageSearch>(state(), now.wall, config);
+    return {.computation = world::Compute{.label = "find garbage", .work = search}};
+  }
+  auto garbage = search != nullptr ? std::exchange(search, nullptr)->take() : garbage_of(state(), now.wall, config);
+  // There may be more garbage than fits in one log entry.
+  if (size_of(garbage) < max_garbage_an_entry) next = now.instant + config.interval;
+  Decision out{.again = *next};
+  auto tokens = ended_tokens(state(), now.wall, config.tokens, leader().config().replication.from.empty());
+  if (!tokens.rows.empty()) out.commands.emplace_back(std::move(tokens));
+  if (size_of(garbage) == 0) return out;
+  out.notes = {{world::LogLevel::debug,
+                "nomad",
+                "collecting garbage",
+                {{"evals", std::to_string(garbage.eval_ids.size())},
+                 {"allocs", std::to_string(garbage.alloc_ids.size())},
+                 {"jobs", std::to_string(garbage.jobs.size())},
+                 {"deployments", std::to_string(garbage.deployment_ids.size())},
+                 {"nodes", std::to_string(garbage.node_ids.size())}}}};
+  out.commands.emplace_back(std::move(garbage));
+  return out;
 }
 
 }  // namespace core::server

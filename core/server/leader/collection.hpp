@@ -2,29 +2,19 @@
 // small.
 #pragma once
 
-#include <memory>
-
-#include "core/server/leader/duty.hpp"
+#include "core/server/leader/reconciler.hpp"
 
 namespace core::server {
 
-class Collection : public Duty {
+/// It has one key, which is decided at the configured interval and not after writes.
+class Collection : public Reconciler {
  public:
-  explicit Collection(Leader& leader) : leader_(leader) {}
-
-  void begin(Now now, Effects&) override { look_at_ = now.instant + leader_.config().garbage.interval; }
-  void wake(Now now, Effects& effects) override;
-  bool computed(Now now, world::ComputeToken token, Effects& effects) override;
-  Instant deadline() const override { return search_ != nullptr ? Instant::never() : look_at_; }
+  explicit Collection(Leader& leader) : Reconciler(leader, {.gathering = {}}) {}
 
  private:
-  class Search;
-  void remove(Now now, state::DeleteEvals garbage, Effects& effects);
-
-  Leader& leader_;
-  Instant look_at_ = Instant::never();
-  std::shared_ptr<Search> search_;  // set while it runs
-  world::ComputeToken token_{};     // of `search_`
+  void all_keys(VisitKey visit) override { visit("garbage"); }
+  void keys_of(const state::Touched& /*row*/, VisitKey /*visit*/) override {}
+  Decision decide(Now now, const std::string& key, Memory& memory) override;
 };
 
 }  // namespace core::server

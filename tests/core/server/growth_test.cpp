@@ -103,6 +103,7 @@ TEST_F(LeaderGrowth, GarbageIsFoundOffTheEventLoop) {
     DutyBench<server::Collection> bench;
     bench.world = world;
     bench.begin();
+    bench.wait({});
     return instructions_of([&] { bench.wait(10min); });
   });
 }
@@ -171,14 +172,17 @@ TEST(LargeCollection, ProposesWhatItsComputationFinds) {
   DutyBench<server::Collection> bench;
   bench.world = world_with(100);
   bench.begin();
+  bench.wait({});
   bench.wait(2h);
   EXPECT_TRUE(bench.proposed.empty());
   EXPECT_EQ(bench.duty.deadline(), core::Instant::never());
   const state::DeleteEvals expected = server::garbage_of(bench.world.state, bench.world.now, {});
   ASSERT_EQ(expected.deployment_ids.size(), 100U);
   bench.finish_computations();
+  bench.wait({});
   ASSERT_EQ(bench.proposed.size(), 1U);
   EXPECT_EQ(core::base::get<state::DeleteEvals>(bench.proposed.front().first).deployment_ids, expected.deployment_ids);
+  bench.commit();
   EXPECT_NE(bench.duty.deadline(), core::Instant::never());
 }
 
