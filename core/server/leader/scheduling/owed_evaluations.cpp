@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <map>
 
+#include "core/model/serving.hpp"
+#include "core/scheduler/disconnect.hpp"
 #include "core/scheduler/feasibility.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/server/leader/job_rows.hpp"
@@ -17,22 +19,34 @@ namespace {
 
 using JobAllocs = std::vector<const model::Allocation*>;
 
-bool is_unresponsive(const model::Node* node) {
-  return node == nullptr || node->status == model::NodeStatus::down || node->status == model::NodeStatus::disconnected;
-}
-
 // Whether the allocation's node is gone or unresponsive, and the scheduler has yet to mark it lost or unknown.
 bool is_orphan(const model::Allocation& alloc, const model::Node* node) {
   if (alloc.client_terminal()) return false;
   if (node == nullptr) return true;
-  return is_unresponsive(node) && alloc.client_status != model::ClientStatus::unknown &&
+  return !model::is_reachable(node) && alloc.client_status != model::ClientStatus::unknown &&
          (node->status == model::NodeStatus::down || !alloc.server_terminal());
+}
+
+// With `stop_on_client_after`, an allocation stays unknown until its delayed evaluation, even without its node.
+bool awaits_client_stop(const state::State& state, const model::Allocation& alloc) {
+  const auto follow_up = state.eval(alloc.followup_eval_id);
+  return follow_up != nullptr && !follow_up->terminal() && !alloc.server_terminal() &&
+         scheduler::client_stop_time(*alloc.job->find_group(alloc.task_group));
+}
+
+// When an allocation of a sysbatch job on a silent node is given up. Other jobs get a delayed evaluation for that.
+std::optional<WallTime> sysbatch_lost_at(const model::Allocation& alloc) {
+  if (alloc.client_status != model::ClientStatus::unknown || alloc.server_terminal() || !alloc.job->is_sysbatch())
+    return std::nullopt;
+  const auto since = scheduler::away_since(alloc);
+  const auto timeout = scheduler::lost_after(*alloc.job->find_group(alloc.task_group));
+  return since && timeout ? std::optional(*since + *timeout) : std::nullopt;
 }
 
 void jobs_with_orphans(const state::State& state, std::string_view node_id,
                        base::FunctionRef<void(std::string_view)> visit) {
   const auto node = state.node(node_id);
-  if (!is_unresponsive(node.get())) return;
+  if (model::is_reachable(node.get())) return;
   state.live_allocs_of_node(node_id, [&](const state::Ref<model::Allocation>& alloc) {
     if (is_orphan(*alloc, node.get())) visit(state::job_key(alloc->namespace_, alloc->job_id));
     return true;
@@ -127,9 +141,16 @@ Decision OwedEvaluations::decide(Now now, const std::string& key, Memory& /*memo
   const bool stands_in = has_stand_ins(state(), current.get());
   Decision out;
   for (const model::Allocation* const alloc : allocs) {
+    if (const auto lost_at = sysbatch_lost_at(*alloc)) {
+      if (*lost_at > now.wall)
+        out.set_alarm(*lost_at);
+      else if (evaluated_index(state(), *job, *lost_at) == 0)
+        return evaluation_for(alloc->node_id);
+    }
     const auto node = state().node(alloc->node_id);
     if (!is_orphan(*alloc, node.get()) && !(stands_in && !alloc->server_terminal())) continue;
     out.waits = true;
+    if (node == nullptr && awaits_client_stop(state(), *alloc)) continue;
     const std::uint64_t node_index = node != nullptr ? node->modify_index : state().table_index(state::Table::nodes);
     if (std::max(alloc->modify_index, node_index) > seen) return evaluation_for(alloc->node_id);
   }
