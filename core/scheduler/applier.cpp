@@ -208,7 +208,9 @@ class StopRule {
     if (replaced->second) return true;  // or else both would run
     // It goes on until the next plan has another place for it, unless it is lost or another placement has its room.
     if (is_node_refused || stored.client_terminal()) return false;
-    return stop.client_status != model::ClientStatus::pending || !parts_.at(stop.node_id).placements.empty();
+    return stop.client_status != model::ClientStatus::pending ||
+           std::ranges::any_of(parts_.at(stop.node_id).placements,
+                               [](const auto* one) { return one->create_index == 0; });
   }
 
  private:

@@ -40,7 +40,6 @@ class Disruption {
   };
   /// Returns null unless the allocation belongs to a service job. Reads each group once.
   Service* service_of(const model::Allocation& alloc);
-  bool serves(const model::Allocation& alloc) const;
 
   const state::State* snapshot_;
   // by job ID, group and namespace

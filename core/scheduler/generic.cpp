@@ -7,6 +7,7 @@
 #include "core/scheduler/own_allocs.hpp"
 #include "core/scheduler/pass.hpp"
 #include "core/scheduler/roster.hpp"
+#include "core/scheduler/spread_moves.hpp"
 #include "core/scheduler/update_rule.hpp"
 
 namespace core::scheduler {
@@ -46,7 +47,7 @@ class Placer {
     pass_.cluster().look_for_volumes(*missing.group, missing.name);
     // One failure tells of all: the rest would walk every node to the same end.
     const auto failed = has_candidates_.find(missing.group->name);
-    if (failed != has_candidates_.end() && sticky().home().empty()) {
+    if (failed != has_candidates_.end() && sticky().home().empty() && !may_fit_by_leaving(missing)) {
       pass_.fail(*missing.group);
       return leave_previous(missing, failed->second);
     }
@@ -66,6 +67,18 @@ class Placer {
   using Failure = std::optional<model::AllocMetric>;
 
   StickyVolumes& sticky() { return pass_.cluster().volumes().sticky(); }
+
+  /// Whether what its old allocation frees may make the difference. `max_parallel` bounds the walks for migrations.
+  bool may_fit_by_leaving(const Missing& missing) {
+    if (missing.takes_over != nullptr || missing.stops_previous_for(StopReason::migration)) return true;
+    const model::Allocation* const old = missing.stops_previous_for(StopReason::update) ? missing.previous : nullptr;
+    const SlotIndex slot = old != nullptr && !old->terminal() ? pass_.cluster().find(old->node_id) : no_slot;
+    if (slot == no_slot) return false;
+    pass_.selector().stop(*old);
+    const bool fits = pass_.selector().select_on(*missing.group, slot).has_value();
+    pass_.selector().restore(*old);
+    return fits;
+  }
 
   /// The job's dispensable allocations give way before other jobs do, on one node at a time.
   Failure place_or_displace(const Missing& missing) {
@@ -197,20 +210,24 @@ class Placer {
   }
 
   /// The allocation that is replaced does not count, also for distinct_property.
-  bool is_blocked_by_own_job(const Missing& missing) {
-    pass_.selector().stop(*missing.previous);
-    const bool is_blocked = is_own_obstacle(pass_, *missing.group);
-    pass_.selector().restore(*missing.previous);
+  bool is_blocked_by_own_job(const model::TaskGroup& group, const model::Allocation& old) {
+    pass_.selector().stop(old);
+    const bool is_blocked = is_own_obstacle(pass_, group);
+    pass_.selector().restore(old);
     return is_blocked;
   }
 
   /// It goes on until something takes its place, unless it is to leave a drained node and waiting for room cannot help.
   void leave_previous(const Missing& missing, bool has_candidates) {
-    const bool migrates = missing.stops_previous_for(StopReason::migration);
-    if (migrates && (!has_candidates || is_blocked_by_own_job(missing)))
-      return pass_.stop({missing.previous, being_migrated});
-    if (missing.stop_status == model::ClientStatus::lost || (migrates && pass_.is_disconnected(*missing.previous)))
-      pass_.lose_sight_of(*missing.previous);
+    // A group that starts its replacements first is never left without an instance.
+    if (missing.migrates && missing.group->count > 1 && is_blocked_by_own_job(*missing.group, *missing.takes_over))
+      return pass_.stop({missing.takes_over, being_migrated});
+    const bool is_lost = missing.stop_status == model::ClientStatus::lost;
+    const bool migrates =
+        missing.stops_previous_for(StopReason::migration) || (is_lost && missing.previous->is_migrating());
+    if (migrates && (!has_candidates || is_blocked_by_own_job(*missing.group, *missing.previous)))
+      return pass_.stop({missing.previous, missing.stop_previous, missing.stop_status});
+    if (is_lost || (migrates && pass_.is_disconnected(*missing.previous))) pass_.lose_sight_of(*missing.previous);
   }
 
   Pass& pass_;
@@ -255,6 +272,7 @@ void plan_generic(Pass& pass, const state::State& snapshot, const model::Evaluat
   plan.placements.reserve(wanted.in_place.size() + wanted.destructive.size() + wanted.missing.size());
   pass.begin(std::move(wanted.rollout));
   for (const Stop& stop : wanted.stops) pass.stop(stop);
+  place_spread_moves(pass, job, wanted);
   for (const InPlace& in_place : wanted.in_place) {
     // keep() counts it again only on a node that takes allocations. On any other it still counts for distinct_property.
     if (pass.cluster().find(in_place.alloc->node_id) != no_slot) pass.selector().stop(*in_place.alloc);

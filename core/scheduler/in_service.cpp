@@ -11,7 +11,7 @@ bool fails_update_checks(const model::Allocation& alloc) {
          model::fails_steadily(alloc);
 }
 
-bool is_in_service(const model::Allocation& alloc) {
+bool is_available(const model::Allocation& alloc) {
   using enum model::Serving;
   const model::Serving status = model::serving_if_reachable(alloc);
   return (status == serving || status == checks_pending || status == checks_failing) && !fails_update_checks(alloc) &&

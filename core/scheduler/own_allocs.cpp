@@ -28,26 +28,33 @@ std::map<SlotIndex, AllocList> staying_by_slot(Pass& pass) {
 
 }  // namespace
 
-bool is_own_obstacle(Pass& pass, const model::TaskGroup& group) {
-  auto own = staying_by_slot(pass);
+Room room_beside(const std::map<SlotIndex, AllocList>& own, Cluster& cluster, Selector& selector,
+                 const model::TaskGroup& group) {
   DeviceRequests devices(group);
-  const Capacity ask = used_by(resources_of(group));
-  bool is_in_the_way = false;
-  for (SlotIndex slot = 0; slot < pass.cluster().size(); ++slot) {
-    if (!pass.selector().feasible(group, slot) || pass.selector().is_kept_apart(group, slot)) continue;
-    const model::Node& node = pass.cluster().node(slot);
+  const auto fits_beside = [&](const model::Node& node, const AllocList& allocs) {
     Holdings holdings(node);
-    Capacity used = ask;
-    for (const model::Allocation* const alloc : own[slot]) {
+    Capacity used = ask_with_cores(group, node);
+    for (const model::Allocation* const alloc : allocs) {
       holdings.add(alloc->allocated_resources);
       used += used_by(alloc->allocated_resources);
-      is_in_the_way = true;
     }
-    if (exhausted_dimension(capacity_of(node), used) == nullptr && !holdings.refuses(group) &&
-        (devices.empty() || devices.offer(node, holdings)))
-      return false;
+    return exhausted_dimension(capacity_of(node), used) == nullptr && !holdings.refuses(group) &&
+           (devices.empty() || devices.offer(node, holdings));
+  };
+  Room room = Room::no_node;
+  for (SlotIndex slot = 0; slot < cluster.size(); ++slot) {
+    if (!selector.feasible(group, slot)) continue;
+    const auto there = own.find(slot);
+    const bool is_kept_apart = selector.is_kept_apart(group, slot);
+    if (!is_kept_apart && fits_beside(cluster.node(slot), there != own.end() ? there->second : AllocList{}))
+      return Room::possible;
+    if (is_kept_apart || there != own.end()) room = Room::own_job;
   }
-  return is_in_the_way;
+  return room;
+}
+
+bool is_own_obstacle(Pass& pass, const model::TaskGroup& group) {
+  return room_beside(staying_by_slot(pass), pass.cluster(), pass.selector(), group) == Room::own_job;
 }
 
 SlotIndex slot_that_keeps_balance(Pass& pass, const Missing& missing) {

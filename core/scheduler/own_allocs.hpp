@@ -1,9 +1,14 @@
 // What a job's own allocations mean for the placement of a replacement.
 #pragma once
 
+#include "core/scheduler/absences.hpp"
 #include "core/scheduler/pass.hpp"
 
 namespace core::scheduler {
+
+/// The room for one more allocation of the group if the nodes had only `own`, the job's allocations by slot.
+Room room_beside(const std::map<SlotIndex, AllocList>& own, Cluster& cluster, Selector& selector,
+                 const model::TaskGroup& group);
 
 /// Whether the job's own allocations keep the group off every node, so that no other job's end can make room.
 bool is_own_obstacle(Pass& pass, const model::TaskGroup& group);

@@ -20,7 +20,7 @@ std::vector<state::Ref<model::Allocation>> next_moves(const state::State& state,
     for (const model::Allocation* const alloc : allocs) {
       const MoveWish wish = alloc->terminal() || alloc->is_migrating() ? MoveWish::stay : wish_of(*alloc);
       if (wish == MoveWish::move) wanted.push_back(alloc);
-      if (wish == MoveWish::moving) roster.correct(*alloc, Roster::Standing::leaving, true);
+      if (wish == MoveWish::moving) roster.add_disruption(*alloc);
     }
     for (const model::Allocation* const alloc : roster.take_some(std::move(wanted)))
       out.push_back(state.alloc(alloc->id));

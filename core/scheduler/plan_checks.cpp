@@ -31,6 +31,16 @@ std::map<std::string_view, AllocList> taken_by_update(const state::State& state,
   return out;
 }
 
+// The groups in which a lower count moves an instance. Any other migration replaces an allocation with a mark.
+std::set<std::string_view> moved_for_spread(const state::State& state, const model::Plan& plan) {
+  std::set<std::string_view> groups;
+  for (const model::AllocStop& stop : plan.stops)
+    if (model::stop_reason(stop.desired_description) == model::StopReason::migration)
+      if (const auto old = state.alloc(stop.alloc_id); old != nullptr && !old->terminal() && !old->is_migrating())
+        groups.insert(old->task_group);
+  return groups;
+}
+
 // A larger node is recounted less often, so that the average cost is the same.
 bool has_right_totals(const state::State& state, const std::string& node_id) {
   const model::Capacity total = state.shortlists().use_of(node_id).used;
@@ -46,19 +56,24 @@ bool has_right_totals(const state::State& state, const std::string& node_id) {
 }  // namespace
 
 bool takes_instances(const state::State& state, const model::Plan& plan) {
-  return !taken_by_update(state, plan).empty();
+  return !taken_by_update(state, plan).empty() || !moved_for_spread(state, plan).empty();
 }
 
 bool is_still_granted(const state::State& state, const model::Plan& plan) {
   const auto taken = taken_by_update(state, plan);
-  if (taken.empty() || plan.job == nullptr) return true;
+  const auto moved = moved_for_spread(state, plan);
+  if ((taken.empty() && moved.empty()) || plan.job == nullptr) return true;
   auto groups = allocs_by_group(state, *plan.job);
+  const auto has_changed = [&](std::string_view group) {
+    return std::ranges::any_of(groups.at(group),
+                               [&](const auto* one) { return one->alloc_modify_index > plan.snapshot_index; });
+  };
+  if (std::ranges::any_of(moved, has_changed)) return false;
   std::set<std::string_view> stopped;
   for (const model::AllocStop& stop : plan.stops) stopped.insert(stop.alloc_id);
   return std::ranges::all_of(taken, [&](const auto& entry) {
     AllocList& allocs = groups.at(entry.first);
-    if (std::ranges::none_of(allocs, [&](const auto* one) { return one->alloc_modify_index > plan.snapshot_index; }))
-      return true;
+    if (!has_changed(entry.first)) return true;
     for (const model::Allocation* const alloc : entry.second) stopped.erase(alloc->id);
     std::erase_if(allocs, [&](const model::Allocation* one) { return stopped.contains(one->id); });
     Roster roster(state, *plan.job, *plan.job->find_group(entry.first), Roster::Purpose::update, allocs);

@@ -6,7 +6,7 @@
 
 namespace core::scheduler {
 
-/// Whether the plan's deployment replaces live allocations.
+/// Whether the plan's deployment, or its lower count, replaces live allocations.
 bool takes_instances(const state::State& state, const model::Plan& plan);
 /// Whether the rosters still grant that, although a drain or a restart may have taken instances since the snapshot.
 bool is_still_granted(const state::State& state, const model::Plan& plan);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "core/model/running.hpp"
 #include "core/scheduler/in_service.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/reconcile.hpp"
@@ -29,7 +30,7 @@ Progress::Progress(std::string_view deployment_id, std::span<const model::Alloca
     if (stop_reason(*alloc) == StopReason::handover_cancelled) continue;
     proven_.insert(alloc->index());
     if (alloc->terminal() && alloc->job != nullptr) ended.emplace(alloc->index(), alloc);
-    if (has_canary_mark(*alloc) && alloc->serves() && !fails_update_checks(*alloc)) ++healthy_canaries_;
+    if (has_canary_mark(*alloc) && model::is_running(*alloc) && !fails_update_checks(*alloc)) ++healthy_canaries_;
   }
   // An instance that was refilled with an earlier version while the deployment was held must be updated again.
   const auto has_fallen_back = [&](const model::Allocation& alloc) {

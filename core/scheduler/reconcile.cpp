@@ -11,6 +11,7 @@
 #include "core/scheduler/repair_versions.hpp"
 #include "core/scheduler/roster.hpp"
 #include "core/scheduler/scale_in.hpp"
+#include "core/scheduler/spread_moves.hpp"
 #include "core/scheduler/update_rule.hpp"
 #include "core/scheduler/updates.hpp"
 
@@ -85,10 +86,11 @@ class GroupPass {
     Updates updates(job_, group_, instances, rule);
     // Decided once, when the group joins a deployment, and before repair chooses a version.
     if (may_join() && !updates.outdated().empty()) part_.state.desired_canaries = group_.update->canary;
-    // A lower count is part of the new version, so it waits for the promotion too.
-    beyond_count_ = instances.take_back(part_.canarying() ? nullptr : &stand_ins_);
     if (!updates.outdated().empty() || !stand_ins_.empty() || (part_.known && part_.state.desired_total >= count_))
       updates.replace_failed();
+    keep_spread(updates);
+    // A lower count is part of the new version, so it waits for the promotion too.
+    beyond_count_ = instances.take_back(part_.canarying() ? nullptr : &stand_ins_);
     repair_.clear_away(instances);
     const std::int32_t put_off = repair(instances, updates);
     if (part_.canarying())
@@ -120,9 +122,18 @@ class GroupPass {
     }
     Instances instances(group_, claims);
     stand_ins_ = stand_ins(snapshot_, job_, group_, instances.holders(), now_);
+    moves_ = spread_moves(snapshot_, job_, group_, instances.holders(), stand_ins_, now_);
     instances.limit_to(count_);
     if (!has_fixed_indexes(job_, group_)) instances.fill_from_surplus(count_, job_, rollout_);
     return instances;
+  }
+
+  /// An update places its replacements by the spread anyway, and a handover has taken an instance already.
+  void keep_spread(const Updates& updates) {
+    if (!updates.outdated().empty() || !handovers_.set_aside().empty() || !rollout_.goes_on(part_)) moves_.clear();
+    for (const SpreadMove& move : moves_)
+      if (move.stands_in) stand_ins_.insert(move.higher->index());
+    if (!moves_.empty()) out_.spread_moves.emplace(group_.name, moves_);
   }
 
   /// Hands the holders that stay to `updates`. Returns how many other instances get the current version only later.
@@ -182,7 +193,7 @@ class GroupPass {
           alloc->server_terminal() && !alloc->client_terminal() ? snapshot_.node(alloc->node_id) : nullptr;
       return node != nullptr && node->ready();
     };
-    if (beyond_count_.empty() || std::ranges::any_of(allocs_, frees_room)) return;
+    if (beyond_count_.empty() || !moves_.empty() || std::ranges::any_of(allocs_, frees_room)) return;
     Allocs above;
     for (const auto& [index, holder] : std::views::reverse(beyond_count_))
       if (holder.standing == Standing::running && snapshot_.node(holder.alloc->node_id)->ready())
@@ -193,7 +204,7 @@ class GroupPass {
     for (const auto purpose : {Roster::Purpose::lower_count, Roster::Purpose::update}) {
       for (Allocs* list : {&above, &others})
         std::erase_if(*list, [&](const Allocation* one) { return gone.contains(one->id); });
-      for (const Allocation* alloc : Roster(snapshot_, job_, group_, purpose, others).take_some(above))
+      for (const Allocation* alloc : Roster(snapshot_, job_, group_, purpose, others, {.now = now_}).take_some(above))
         gone.insert(out_.dispensable.emplace_back(alloc)->id);
     }
   }
@@ -241,6 +252,7 @@ class GroupPass {
   std::vector<Claim> vacated_;
   std::map<std::int32_t, Claim> beyond_count_;  // the stand-ins, or until a promotion all holders above the count
   std::set<std::int32_t> stand_ins_;
+  std::vector<SpreadMove> moves_;
   std::vector<std::int32_t> empty_;  // the indexes of the instances without a holder
 };
 

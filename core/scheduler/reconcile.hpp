@@ -97,6 +97,13 @@ struct Later {
   Reason reason = Reason::failed;
 };
 
+/// An instance below a lowered count that should take the place of one above it (spread_moves.hpp).
+struct SpreadMove {
+  const model::Allocation* lower = nullptr;
+  const model::Allocation* higher = nullptr;
+  bool stands_in = false;  // both serve, so `higher` stays for now; otherwise it is among the stops
+};
+
 struct Reconciled {
   std::vector<Stop> stops;
   std::vector<Missing> destructive;  // replacements of allocations of older versions
@@ -110,6 +117,7 @@ struct Reconciled {
   std::vector<const model::Allocation*> leaving{};  // live allocations that an update or a migration will replace
   std::map<std::string, HandoverRoom> handovers{};  // by group
   std::vector<const model::Allocation*> dispensable{};  // above the count; stopped if a placement needs their room
+  std::map<std::string, std::vector<SpreadMove>> spread_moves{};  // by group
 };
 
 /// `job` is not stopped. The result points into `snapshot` and `job`. `deployments`: as Config says.

@@ -4,8 +4,6 @@
 #include <string>
 #include <utility>
 
-#include "core/scheduler/in_service.hpp"
-
 namespace core::scheduler {
 namespace {
 
@@ -21,12 +19,6 @@ model::DeploymentChange end_of(const model::Deployment& complete) {
 }
 
 }  // namespace
-
-bool is_well(const model::Allocation& alloc) {
-  if (!is_in_service(alloc)) return false;
-  if (alloc.deployment_status && alloc.deployment_status->healthy) return *alloc.deployment_status->healthy;
-  return alloc.deployment_id.empty();
-}
 
 Rollout::Rollout(const state::State& snapshot, const model::Job* job, const model::Evaluation& eval, bool acts)
     : snapshot_(&snapshot), job_(job), priority_(eval.priority), acts_(acts) {

@@ -16,8 +16,7 @@
 
 namespace core::scheduler {
 
-/// Whether the allocation is running and healthy. Without a health result, it counts as healthy only if it is not part
-/// of a deployment.
+/// For programs of earlier releases. Use is_available() and the allocation's health.
 bool is_well(const model::Allocation& alloc);
 
 class Rollout {

@@ -1,7 +1,7 @@
 #include "core/scheduler/roster.hpp"
 
 #include <algorithm>
-#include <limits>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -9,15 +9,14 @@
 #include "core/model/serving.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/scheduler/balance.hpp"
-#include "core/scheduler/late_update.hpp"
-#include "core/scheduler/pacing.hpp"
-#include "core/scheduler/progress.hpp"
+#include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/reschedule.hpp"
+#include "core/scheduler/roster_policy.hpp"
 
 namespace core::scheduler {
 namespace {
 
-// Whether a migration always starts the replacement first. A `distinct_property` can force the old one to stop first.
+// Whether a migration starts the replacement first, given room. A `distinct_property` can force the old one to stop.
 bool migrates_with_overlap(const model::Job& job, const model::TaskGroup& group) {
   const auto is_limit = [](const model::Constraint& one) { return one.operand == "distinct_property"; };
   return group.migrate && group.migrate->start_before_stop && model::overlap_refusal(group).empty() &&
@@ -32,27 +31,50 @@ bool is_unpromoted_canary(const state::State& state, const model::Allocation& al
   return group != deployment->task_groups.end() && !group->second.promoted;
 }
 
-// Whether the job asks that checks with this result pace nothing. If updates ignore the checks, the job can be deployed
-// with one that never passes, so nothing else waits for a first pass either.
-bool overlooks(model::Serving result, const model::Allocation& alloc, const model::TaskGroup& group,
-               Roster::Purpose purpose) {
-  if (result != model::Serving::checks_pending && result != model::Serving::checks_failing) return false;
-  if (purpose == Roster::Purpose::migration && group.migrate && group.migrate->health_check == "task_states")
-    return true;
-  const auto& update = alloc.job->find_group(group.name)->update;
-  return update && update->health_check != "checks" &&
-         (purpose == Roster::Purpose::update || result == model::Serving::checks_pending);
+bool is_absent(Roster::Condition condition) {
+  return condition == Roster::Condition::failed || condition == Roster::Condition::unreachable;
+}
+
+// Whether the allocation, or one that it was rescheduled for, failed during its turn to restart.
+bool has_failed_in_turn(const state::State& state, const model::Allocation& alloc) {
+  const auto had_turn = [&](const model::RescheduleEvent& event) {
+    const auto earlier = state.alloc(event.prev_alloc_id);
+    return earlier != nullptr && earlier->desired_transition.has_restart_turn();
+  };
+  return alloc.desired_transition.has_restart_turn() ||
+         (alloc.reschedule_tracker && std::ranges::any_of(alloc.reschedule_tracker->events, had_turn));
+}
+
+std::string_view text_of_absence(const Absence& absence) {
+  using enum Absence::Reason;
+  switch (absence.reason) {
+    case unplaced:
+      return "is not placed yet";
+    case delayed:
+      return absence.alloc->terminal() ? "has failed and waits to be rescheduled" : "is on a node that does not answer";
+    case own_job:
+      return "has no room beside the job's other allocations";
+    case no_node:
+      return "has no eligible node";
+    case silent:
+      return "is on a node that does not answer, and may not be replaced";
+    case failed:
+      return "has failed and is not rescheduled";
+    case held:
+      break;
+  }
+  return "waits for the deployment to continue";
 }
 
 }  // namespace
 
 Roster::Roster(const state::State& state, const model::Job& job, const model::TaskGroup& group, Purpose purpose,
-               std::span<const model::Allocation* const> allocs)
-    : state_(state), job_(job), group_(group), purpose_(purpose) {
+               std::span<const model::Allocation* const> allocs, Observed observed)
+    : view_{state, job, group, std::move(observed)}, policy_(policy_of(purpose)) {
   const auto deployment = state.latest_deployment(job.namespace_, job.id);
   if (deployment != nullptr && deployment->active() && deployment->job_version == job.version &&
       deployment->job_create_index == job.create_index)
-    deployment_id_ = deployment->id;
+    view_.deployment_id = deployment->id;
   for (const model::Allocation* const alloc : allocs) {
     check(alloc->task_group == group.name, "a roster has the allocations of one group");
     if (alloc->server_terminal() ||
@@ -63,121 +85,194 @@ Roster::Roster(const state::State& state, const model::Job& job, const model::Ta
       if (!model::is_reachable(node.get()) || (alloc->terminal() && (!node->ready() || is_older(*alloc, job))))
         continue;
     }
-    instances_[alloc->id].alloc = alloc;
+    view_.instances[alloc->id].alloc = alloc;
   }
-  wanted_ = job.is_per_node() ? std::ssize(instances_) : group.count.value_or(1);
-  for (auto& [id, instance] : instances_) {
-    instance = judge(*instance.alloc);
-    count(instance, 1);
-    if (purpose == Purpose::update && instance.is_under_way && !instance.alloc->deployment_id.empty() &&
-        instance.alloc->health().has_value())
-      unhealthy_ = instance.alloc;
+  wanted_ = job.is_per_node() ? std::ssize(view_.instances) : group.count.value_or(1);
+  for (auto& [id, one] : view_.instances) {
+    one.condition = condition_of(*one.alloc);
+    one.is_extra = !policy_.counts_canaries && !job.is_per_node() && is_unpromoted_canary(state, *one.alloc);
+    policy_.assess(view_, one);
+    count(one, 1);
+    if (policy_.tries_version && one.is_under_way && !one.alloc->deployment_id.empty() &&
+        one.alloc->health().has_value())
+      unhealthy_ = one.alloc;
   }
 }
 
-Roster::Instance Roster::judge(const model::Allocation& alloc) const {
-  Instance out{&alloc, standing_of(alloc), false, !job_.is_per_node() && is_unpromoted_canary(state_, alloc)};
-  if (purpose_ == Purpose::update) {
-    const bool is_updated = alloc.deployment_id.empty()
-                                ? !alloc.terminal() && !is_older(alloc, job_) && is_late_update(state_, alloc)
-                                : alloc.deployment_id == deployment_id_;
-    out.is_under_way = is_updated && !was_healthy(alloc);
-    const bool needs_health = is_updated || !alloc.deployment_id.empty() || alloc.health().has_value();
-    if (out.standing == Standing::serving && needs_health && !was_healthy(alloc)) out.standing = Standing::unproven;
-  } else if (purpose_ == Purpose::migration && out.standing > Standing::failed) {
-    // As in Nomad, any verdict ends a migration, so that `healthy_deadline` bounds the wait.
-    const auto previous = alloc.health().has_value()
-                              ? nullptr
-                              : state_.alloc(alloc.handover ? alloc.handover->from : alloc.previous_allocation);
-    out.is_under_way = alloc.is_migrating() || (previous != nullptr && previous->is_migrating());
-    if (out.standing == Standing::serving && !alloc.health().has_value()) out.standing = Standing::unproven;
-  } else if (purpose_ == Purpose::restart) {
-    out.is_under_way = out.standing == Standing::leaving ||
-                       (out.standing == Standing::failing && alloc.desired_transition.has_restart_turn());
-  }
-  return out;
-}
-
-Roster::Standing Roster::standing_of(const model::Allocation& alloc) const {
-  if (alloc.terminal()) return Standing::failed;
-  const auto old =
-      alloc.handover && purpose_ != Purpose::restart ? instances_.find(alloc.handover->from) : instances_.end();
-  if (old != instances_.end() && model::is_taking_over(alloc, *old->second.alloc)) return Standing::incoming;
-  const auto node = state_.node(alloc.node_id);
-  const model::Serving serving = model::serving_of(alloc, node.get());
-  if (serving == model::Serving::node_unreachable) return Standing::unreachable;
-  if (serving != model::Serving::serving && !overlooks(serving, alloc, group_, purpose_))
-    return serving != model::Serving::checks_failing || model::fails_steadily(alloc) || alloc.is_migrating() ||
-                   alloc.desired_transition.has_restart_turn()
-               ? Standing::failing
-               : Standing::flapping;
-  if (purpose_ == Purpose::restart) {
-    // Drains and handovers go first. The end of a turn is the caller's decision.
-    const auto next = state_.alloc(alloc.next_allocation);
-    if ((node->drain_strategy && !job_.is_per_node()) || (next != nullptr && !next->terminal()))
-      return Standing::leaving;
-  } else if (alloc.desired_transition.has_restart_turn()) {
-    return Standing::failing;
-  }
-  // If the roster lacks the replacement, the caller is cancelling the handover.
-  const bool leaves = alloc.is_migrating() || (purpose_ != Purpose::lower_count && awaits_stop(state_, alloc) &&
-                                               instances_.contains(alloc.next_allocation));
-  return leaves ? Standing::leaving : Standing::serving;
+Roster::Condition Roster::condition_of(const model::Allocation& alloc) const {
+  using enum model::Serving;
+  if (alloc.terminal()) return Condition::failed;
+  if (alloc.handover && policy_.pairs_handovers)
+    if (const auto old = instances().find(alloc.handover->from);
+        old != instances().end() && model::is_taking_over(alloc, *old->second.alloc))
+      return Condition::incoming;
+  const bool has_turn = alloc.desired_transition.has_restart_turn();
+  const model::Serving result = model::serving_of(alloc, view_.state.node(alloc.node_id).get());
+  if (result == node_unreachable) return Condition::unreachable;
+  if (result != model::Serving::serving && (result == tasks_not_running || !policy_.overlooks(view_, alloc, result)))
+    return result != checks_failing || model::fails_steadily(alloc) || alloc.is_migrating() || has_turn
+               ? Condition::failing
+               : Condition::flapping;
+  if (has_turn && policy_.turn_is_outage) return Condition::failing;
+  return policy_.is_leaving(view_, alloc) ? Condition::leaving : Condition::serving;
 }
 
 void Roster::count(const Instance& instance, int by) {
   if (instance.is_under_way) under_way_ += by;
-  if (!instance.is_extra && instance.standing == Standing::serving) serving_ += by;
-  if (!instance.is_extra && instance.standing == Standing::unproven) unproven_ += by;
-  if (!instance.is_extra && instance.standing == Standing::flapping) flapping_ += by;
+  if (!instance.is_extra && instance.condition == Condition::serving) serving_ += by;
+  if (!instance.is_extra && instance.condition == Condition::unproven) unproven_ += by;
+  if (!instance.is_extra && instance.condition == Condition::flapping) flapping_ += by;
 }
 
-void Roster::correct(const model::Allocation& alloc, Standing standing, bool is_under_way) {
-  Instance& instance = instances_[alloc.id];
+void Roster::add_disruption(const model::Allocation& alloc) {
+  Instance& instance = view_.instances[alloc.id];
+  // An instance that was given up gets a replacement now.
+  if (given_up_ > 0 && is_absent(instance.condition)) --given_up_;
   count(instance, -1);
-  instance = {&alloc, standing, is_under_way, instance.is_extra};
+  instance = {&alloc, instance.condition == Condition::failing ? Condition::failing : Condition::leaving, true,
+              instance.is_extra};
   count(instance, 1);
 }
 
 void Roster::add_placements(std::int64_t count) {
-  under_way_ += count;
-  if (job_.is_per_node()) wanted_ += count;
+  check(!absences_, "placements are added before anything is taken");
+  placements_ += count;
+  if (view_.job.is_per_node()) wanted_ += count;
 }
 
 void Roster::leave_out(const model::Allocation& alloc) {
-  check(job_.is_per_node(), "only a system job's count depends on its nodes");
-  count(instances_.at(alloc.id), -1);
-  instances_.erase(alloc.id);
+  check(view_.job.is_per_node(), "only a system job's count depends on its nodes");
+  count(instances().at(alloc.id), -1);
+  view_.instances.erase(alloc.id);
   --wanted_;
 }
 
-std::int64_t Roster::limit_for(const model::Allocation& alloc) const {
-  if (purpose_ == Purpose::migration) return group_.count.value_or(1) - min_serving(group_);
-  if (purpose_ == Purpose::restart) return restart_limit(alloc);
-  const bool rolls = purpose_ == Purpose::update && group_.update && group_.update->max_parallel > 0;
-  return rolls ? group_.update->max_parallel : std::numeric_limits<std::int32_t>::max();
+// A stand-in costs nothing, so it stays for any instance. A migration without a node would only stop allocations.
+bool Roster::is_awaited(const Absence& absence) const {
+  using enum Absence::Reason;
+  if (absence.can_come() || policy_.keeps_count) return true;
+  if (absence.reason == no_node) return policy_.moves;
+  if (absence.reason != failed) return false;
+  return instances().at(absence.alloc->id).is_under_way ||
+         (policy_.tries_templates && has_failed_in_turn(view_.state, *absence.alloc));
+}
+
+void Roster::look_at_absences() {
+  AllocList present, absent, others;
+  for (const auto& [id, one] : instances()) {
+    const bool is_gone = is_absent(one.condition) || (one.condition == Condition::incoming &&
+                                                      !model::is_reachable(view_.state.node(one.alloc->node_id).get()));
+    if (!one.is_extra || !is_gone) (one.is_extra ? others : is_gone ? absent : present).push_back(one.alloc);
+  }
+  absences_.emplace(view_.state, view_.job, view_.group, present, absent, others);
+  // While an update has a step under way, room may still open or close, and the step's end causes another look.
+  const auto is_stepping = [&](const model::Allocation* alloc) {
+    return instances().at(alloc->id).is_under_way && !is_older(*alloc, view_.job);
+  };
+  if (policy_.tries_version && !view_.job.is_per_node() && std::ranges::any_of(present, is_stepping)) return;
+  std::set<std::string_view> given_up;  // names, or for a system job IDs
+  const auto key_of = [&](const model::Allocation& alloc) -> std::string_view {
+    return view_.job.is_per_node() ? alloc.id : alloc.name;
+  };
+  std::int64_t without_allocation = 0;
+  for (const Absence& absence : absences_->all()) {
+    if (is_awaited(absence)) continue;
+    ++given_up_;
+    if (absence.alloc == nullptr)
+      ++without_allocation;
+    else
+      given_up.insert(key_of(*absence.alloc));
+  }
+  for (const model::Allocation* const alloc : absent)
+    if (alloc != unhealthy_ && given_up.contains(key_of(*alloc)) &&
+        std::exchange(view_.instances.at(alloc->id).is_under_way, false))
+      --under_way_;
+  placements_ -= std::min(placements_, without_allocation);
+  if (view_.job.is_per_node()) return;
+  // An allocation above the count, or with the name of another, stands in for one of them.
+  std::set<std::int32_t> indexes;
+  for (const model::Allocation* const alloc : present)
+    if (instances().at(alloc->id).condition != Condition::incoming &&
+        (alloc->index() >= wanted_ || !indexes.insert(alloc->index()).second))
+      given_up_ = std::max<std::int64_t>(0, given_up_ - 1);
+}
+
+std::int64_t Roster::floor_for(const model::Allocation& alloc) const {
+  return policy_.keeps_count ? wanted_ : wanted_ - policy_.limit(view_, alloc);
+}
+
+// Whether the allocation serves until its replacement does. The scheduler stops it first if its own job leaves no room,
+// so no other instance may be ahead of it in the wait for a node.
+bool Roster::starts_first(const model::Allocation& alloc) {
+  if (!policy_.moves || !absences_ || !migrates_with_overlap(view_.job, view_.group) ||
+      !migrates_with_overlap(*alloc.job, *alloc.job->find_group(view_.group.name)))
+    return false;
+  const auto is_ahead = [](const auto& entry) {
+    const Instance& one = entry.second;
+    return one.is_under_way && one.alloc->next_allocation.empty() &&
+           (one.condition == Condition::leaving || one.alloc->is_migrating());
+  };
+  if (absences_->room() != Room::possible) return absences_->room() == Room::no_node;
+  return std::ranges::none_of(instances(), is_ahead) &&
+         std::ranges::count(absences_->all(), Absence::Reason::unplaced, &Absence::reason) == 0;
+}
+
+// Instances that cannot come can lower the floor to nothing. The last one is then taken only if it is likely to return.
+std::optional<Roster::Obstacle> Roster::reason_to_keep_last(const model::Allocation& alloc) {
+  if (alloc.index() >= wanted_ && !view_.job.is_per_node())
+    return Obstacle{Obstacle::Kind::no_node, nullptr, fmt::format("{} is the last instance that serves", alloc.name),
+                    alloc.name};
+  if (policy_.moves && absences_->room() != Room::possible)
+    return Obstacle{Obstacle::Kind::no_node, nullptr,
+                    fmt::format("{} is the last instance that serves, and no other node can take it", alloc.name),
+                    alloc.name};
+  for (const Absence& absence : absences_->all())
+    if (policy_.tries_version && absence.reason == Absence::Reason::failed && !is_older(*absence.alloc, view_.job))
+      return Obstacle{Obstacle::Kind::unhealthy, nullptr,
+                      fmt::format("{} is the last instance that serves, and the new version of {} has failed",
+                                  alloc.name, absence.alloc->name),
+                      absence.alloc->name};
+  return std::nullopt;
+}
+
+// Whether every instance serves that can. A stand-in then has nothing to wait for.
+bool Roster::is_at_full_strength() {
+  if (!absences_) look_at_absences();
+  const auto may_recover = [&](const auto& entry) {
+    const Instance& one = entry.second;
+    return one.alloc->index() < wanted_ && one.condition != Condition::serving && !is_absent(one.condition);
+  };
+  return std::ranges::none_of(instances(), may_recover) && std::ranges::none_of(absences_->all(), &Absence::can_come);
+}
+
+bool Roster::permits(const model::Allocation& alloc) {
+  using enum Condition;
+  if (unhealthy_ != nullptr || under_way_ + placements_ >= policy_.limit(view_, alloc)) return false;
+  const Condition condition = instances().at(alloc.id).condition;
+  if (condition <= failing || (condition == flapping && serving_ + unproven_ + flapping_ > 1)) return true;
+  std::int64_t left = condition == flapping ? 0 : serving_ - 1;
+  if (!policy_.moves) {
+    if (condition == unreachable || (condition == leaving && policy_.keeps_count)) return true;
+    // A version that was never found healthy must still be replaceable.
+    if (condition == unproven) left += unproven_;
+    if (condition == leaving) ++left;
+  } else if (condition == unreachable && given_up_ > 0) {
+    ++left;  // it is not among those that serve
+  }
+  if (left >= floor_for(alloc) || (condition > unreachable && starts_first(alloc))) return true;
+  if (policy_.keeps_count) return alloc.is_migrating() && left > 0 && is_at_full_strength();
+  return given_up_ > 0 && left >= floor_for(alloc) - given_up_ && (left > 0 || !reason_to_keep_last(alloc));
 }
 
 bool Roster::grant(const model::Allocation& alloc) {
-  const Standing standing = instances_.try_emplace(alloc.id, Instance{&alloc}).first->second.standing;
-  if (standing == Standing::incoming) return true;
-  const std::int64_t limit = limit_for(alloc);
-  if (unhealthy_ != nullptr || under_way_ >= limit) return false;
-  std::int64_t left = standing == Standing::flapping ? 0 : serving_ - 1;
-  bool is_harmless =
-      standing <= Standing::failing || (standing == Standing::flapping && serving_ + unproven_ + flapping_ > 1);
-  if (purpose_ == Purpose::migration) {
-    is_harmless |= standing > Standing::unreachable && migrates_with_overlap(job_, group_) &&
-                   migrates_with_overlap(*alloc.job, *alloc.job->find_group(group_.name));
-  } else {
-    is_harmless |=
-        standing == Standing::unreachable || (standing == Standing::leaving && purpose_ == Purpose::lower_count);
-    // A version that was never found healthy must still be replaceable.
-    if (standing == Standing::unproven) left += unproven_;
-    if (standing == Standing::leaving) ++left;
+  if (view_.instances.try_emplace(alloc.id, Instance{&alloc}).first->second.condition == Condition::incoming)
+    return true;
+  if (!permits(alloc)) {
+    if (absences_ || policy_.keeps_count) return false;
+    look_at_absences();
+    if (!permits(alloc)) return false;
   }
-  if (!is_harmless && left < wanted_ - (purpose_ == Purpose::lower_count ? 0 : limit)) return false;
-  correct(alloc, Standing::leaving, true);
+  add_disruption(alloc);
   return true;
 }
 
@@ -186,54 +281,93 @@ std::expected<void, Roster::Obstacle> Roster::take(const model::Allocation& allo
   return std::unexpected(obstacle_for(alloc));
 }
 
+// The replacement of an absent instance that has no room is only queued. It comes last, and uses up nothing.
 AllocList Roster::take_some(AllocList candidates) {
-  AllocList taken;
-  for (const model::Allocation* const alloc : in_order(std::move(candidates)))
-    if (grant(*alloc)) taken.push_back(alloc);
+  AllocList taken, queued;
+  const auto lacks_room = [&](const model::Allocation& alloc) {
+    const auto found = instances().find(alloc.id);
+    if (!policy_.tries_version || unhealthy_ != nullptr || found == instances().end() ||
+        !is_absent(found->second.condition))
+      return false;
+    if (!absences_) look_at_absences();
+    return absences_->room() != Room::possible;
+  };
+  for (const model::Allocation* const alloc : in_order(std::move(candidates))) {
+    if (lacks_room(*alloc))
+      queued.push_back(alloc);
+    else if (grant(*alloc))
+      taken.push_back(alloc);
+  }
+  taken.insert(taken.end(), queued.begin(), queued.end());
   return taken;
 }
 
-Roster::Obstacle Roster::obstacle_for(const model::Allocation& alloc) const {
+Roster::Obstacle Roster::obstacle_for(const model::Allocation& alloc) {
   using enum Obstacle::Kind;
-  if (limit_for(alloc) <= 0) return {forbidden, nullptr, "max_parallel is 0"};
-  Obstacle out{missing, nullptr, fmt::format("only {} of {} allocations serve", serving_, wanted_)};
-  const bool is_at_limit = under_way_ >= limit_for(alloc);
-  for (const auto& [id, one] : instances_) {
-    if (one.standing == Standing::serving ||
-        (!one.is_under_way && (is_at_limit || one.is_extra || one.standing <= Standing::failed)))
+  const std::int64_t limit = policy_.limit(view_, alloc);
+  if (limit <= 0) return {forbidden, nullptr, "max_parallel is 0"};
+  if (!absences_) look_at_absences();
+  std::optional<Obstacle> out;
+  const auto consider = [&](Obstacle one) {
+    if (!out || one.kind < out->kind) out = std::move(one);
+  };
+  const bool is_at_limit = under_way_ >= limit;
+  std::set<std::int32_t> absent;
+  for (const Absence& absence : absences_->all()) absent.insert(absence.index);
+  bool is_absence_under_way = false;
+  for (const auto& [id, one] : instances()) {
+    const bool is_present = one.condition != Condition::incoming && !is_absent(one.condition);
+    if (!is_present && one.alloc != unhealthy_ && absent.contains(one.alloc->index())) {
+      is_absence_under_way |= one.is_under_way;
       continue;
-    const auto [kind, what] = one.alloc == unhealthy_ ? std::pair(unhealthy, "is unhealthy")
-                              : one.standing == Standing::leaving || one.alloc->is_migrating()
-                                  ? std::pair(leaving, "must be replaced first")
-                              : one.is_under_way                   ? std::pair(recovering, "is not healthy yet")
-                              : one.standing == Standing::unproven ? std::pair(unproven, "is not healthy yet")
-                                                                   : std::pair(not_serving, "does not serve");
-    if (kind < out.kind)
-      out = {kind, one.alloc, fmt::format("allocation {:.8} on {} {}", id, one.alloc->node_name, what)};
+    }
+    if (one.condition == Condition::serving || (!one.is_under_way && (is_at_limit || one.is_extra || !is_present)))
+      continue;
+    const bool is_replaced = one.alloc->is_migrating() ||
+                             (one.condition == Condition::leaving && !one.alloc->desired_transition.has_restart_turn());
+    const auto [kind, what] = one.alloc == unhealthy_                ? std::pair(unhealthy, "is unhealthy")
+                              : is_replaced                          ? std::pair(leaving, "must be replaced first")
+                              : one.is_under_way                     ? std::pair(recovering, "is not healthy yet")
+                              : one.condition == Condition::unproven ? std::pair(unproven, "is not healthy yet")
+                                                                     : std::pair(not_serving, "does not serve");
+    consider(
+        {kind, one.alloc, fmt::format("allocation {:.8} on {} {}", id, one.alloc->node_name, what), one.alloc->name});
   }
-  return out;
+  for (const Absence& absence : absences_->all()) {
+    if ((is_at_limit && !is_absence_under_way) || !is_awaited(absence)) continue;
+    std::string name = model::alloc_name(view_.job.id, view_.group.name, absence.index);
+    const bool is_live = absence.alloc != nullptr && !absence.alloc->terminal();
+    const auto kind = absence.can_come() ? (is_live ? not_serving : missing)
+                      : absence.reason == Absence::Reason::failed && !policy_.keeps_count ? unhealthy
+                                                                                          : no_node;
+    const std::string where = view_.job.is_per_node() ? " on " + absence.alloc->node_name : "";
+    consider(
+        {kind, is_live ? absence.alloc : nullptr, fmt::format("{}{} {}", name, where, text_of_absence(absence)), name});
+  }
+  if (!out && given_up_ > 0) out = reason_to_keep_last(alloc);
+  // Only the caller's placements are left, or nothing is in the way.
+  return out.value_or(Obstacle{missing, nullptr, fmt::format("it is not the turn of {} yet", alloc.name), alloc.name});
 }
 
 // The candidates are added to the balance last, so that each one's cost is what its absence would save.
 AllocList Roster::in_order(AllocList candidates) const {
   std::map<std::string_view, Balance::Cost> costs;
-  // Restarts keep the caller's order, or frequent changes would always restart the same instance.
-  if (candidates.size() > 1 && purpose_ != Purpose::restart && has_preferences(job_, group_)) {
+  if (candidates.size() > 1 && !policy_.keeps_order && has_preferences(view_.job, view_.group)) {
     for (const model::Allocation* const alloc : candidates) costs[alloc->id];
     AllocList all;
-    for (const auto& [id, one] : instances_)
-      if (!costs.contains(id) && one.standing >= Standing::unproven) all.push_back(one.alloc);
+    for (const auto& [id, one] : instances())
+      if (!costs.contains(id) && one.condition >= Condition::unproven) all.push_back(one.alloc);
     all.insert(all.end(), candidates.rbegin(), candidates.rend());
-    std::erase_if(all, [&](const model::Allocation* alloc) { return state_.node(alloc->node_id) == nullptr; });
+    std::erase_if(all, [&](const model::Allocation* alloc) { return view_.state.node(alloc->node_id) == nullptr; });
     std::vector<const model::Node*> nodes;
-    for (const model::Allocation* const alloc : all) nodes.push_back(state_.node(alloc->node_id).get());
-    Balance balance(job_, group_, nodes);
+    for (const model::Allocation* const alloc : all) nodes.push_back(view_.state.node(alloc->node_id).get());
+    Balance balance(view_.job, view_.group, nodes);
     for (std::size_t i = 0; i < all.size(); balance.change(i++, 1)) costs[all[i]->id] = balance.cost_on(i);
     std::ranges::stable_sort(candidates, std::greater{}, [&](const auto* alloc) { return costs.at(alloc->id); });
   }
   std::ranges::stable_sort(candidates, {}, [&](const model::Allocation* alloc) {
-    const auto found = instances_.find(alloc->id);
-    return found != instances_.end() ? found->second.standing : Standing::failed;
+    const auto found = instances().find(alloc->id);
+    return found != instances().end() ? found->second.condition : Condition::failed;
   });
   return candidates;
 }
@@ -280,10 +414,6 @@ std::int32_t restart_limit(const model::Allocation& alloc) {
     if (task.restart_max_parallel > 0 && (lowest == 0 || task.restart_max_parallel < lowest))
       lowest = task.restart_max_parallel;
   return lowest;
-}
-
-std::int32_t min_serving(const model::TaskGroup& group) {
-  return group.count.value_or(1) - (group.migrate ? group.migrate->max_parallel : 1);
 }
 
 std::int32_t system_canaries(const model::UpdateStrategy& update, std::int64_t changing) {

@@ -2,7 +2,6 @@
 
 #include <ranges>
 
-#include "core/scheduler/handovers.hpp"
 #include "core/scheduler/roster.hpp"
 #include "core/scheduler/sticky_volumes.hpp"
 
@@ -20,15 +19,11 @@ std::set<std::int32_t> stand_ins(const state::State& snapshot, const model::Job&
   std::set<std::int32_t> kept;
   for (const auto& [index, holder] : std::views::reverse(holders)) {
     all.push_back(holder.alloc);
-    if (index >= count) above.push_back(holder.alloc);
+    if (index < count) continue;
+    above.push_back(holder.alloc);
+    kept.insert(index);
   }
-  Roster roster(snapshot, job, group, Roster::Purpose::lower_count, all);
-  for (const model::Allocation* const alloc : above) {
-    kept.insert(alloc->index());
-    if (alloc->is_migrating() && migrates_by_handover(snapshot, group, *alloc, now) &&
-        roster.instances().at(alloc->id).standing == Roster::Standing::leaving)
-      roster.correct(*alloc, Roster::Standing::serving, false);
-  }
+  Roster roster(snapshot, job, group, Roster::Purpose::lower_count, all, {.now = now});
   for (const model::Allocation* const alloc : roster.take_some(std::move(above))) kept.erase(alloc->index());
   return kept;
 }

@@ -24,15 +24,6 @@ double free_share(std::int64_t total, std::int64_t used) {
   return 1 - static_cast<double>(used) / static_cast<double>(total);
 }
 
-// What a core is worth depends on the node.
-Capacity ask_with_cores(const model::TaskGroup& group, const model::Node& node) {
-  model::AllocatedResources resources = resources_of(group);
-  for (const model::Task& task : group.tasks)
-    if (task.resources && task.resources->cores > 0)
-      resources.tasks[task.name].cpu.cpu_shares = task.resources->cores * mhz_per_core(node);
-  return used_by(resources);
-}
-
 std::size_t ceil_log2(std::size_t n) {
   std::size_t log = 0;
   while ((std::size_t{1} << log) < n) ++log;
@@ -53,6 +44,14 @@ model::AllocatedResources resources_of(const model::TaskGroup& group) {
   }
   resources.shared.disk_mb = group.ephemeral_disk.value_or(model::EphemeralDisk{}).size_mb;
   return resources;
+}
+
+Capacity ask_with_cores(const model::TaskGroup& group, const model::Node& node) {
+  model::AllocatedResources resources = resources_of(group);
+  for (const model::Task& task : group.tasks)
+    if (task.resources && task.resources->cores > 0)
+      resources.tasks[task.name].cpu.cpu_shares = task.resources->cores * mhz_per_core(node);
+  return used_by(resources);
 }
 
 Selector::Selector(Cluster& cluster, const model::Job& job, Algorithm algorithm, std::size_t node_limit, Rng& rng)

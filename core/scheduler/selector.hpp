@@ -145,5 +145,7 @@ class Selector {
 
 /// What a group asks for, as an allocation would hold it: without ports, cores and devices, which depend on the node.
 model::AllocatedResources resources_of(const model::TaskGroup& group);
+/// What the group would use on the node, which decides what a core is worth.
+Capacity ask_with_cores(const model::TaskGroup& group, const model::Node& node);
 
 }  // namespace core::scheduler

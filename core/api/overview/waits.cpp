@@ -21,19 +21,29 @@ std::optional<Roster::Purpose> awaited_disruption(const model::Job& job, const m
   return scheduler::is_older(alloc, job) && (job.is_service() || node->ready()) ? std::optional(update) : std::nullopt;
 }
 
+// A marked allocation waits for its replacement. One above the count gets none, and waits for the lower instances.
+Roster::Obstacle obstacle_of_marked(const state::State& state, const model::Job& job, const model::TaskGroup& group,
+                                    const scheduler::AllocList& allocs, const model::Allocation& alloc) {
+  if (alloc.index() >= group.count)
+    if (const auto taken = Roster(state, job, group, Roster::Purpose::lower_count, allocs).take(alloc); !taken)
+      return taken.error();
+  return {Roster::Obstacle::Kind::leaving, &alloc,
+          fmt::format("the replacement of {} {}", alloc.name,
+                      alloc.next_allocation.empty() ? "has no room" : "is not ready"),
+          alloc.name};
+}
+
 GroupWait drain_wait(const model::Allocation& alloc, const model::Node& node, const Roster::Obstacle& obstacle) {
   using enum Roster::Obstacle::Kind;
   const bool is_marked = alloc.is_migrating();
   const WallTime deadline = node.drain_strategy->force_deadline;
   return {&alloc,
-          fmt::format("The drain of {} waits because {}. {}.", node.name,
-                      !is_marked ? obstacle.text
-                                 : fmt::format("the replacement of {} {}", alloc.name,
-                                               alloc.next_allocation.empty() ? "has no room" : "is not ready"),
+          fmt::format("The drain of {} waits because {}. {}.", node.name, obstacle.text,
                       deadline.is_set() ? "Its deadline is " + describe::wall_time_text(WallTime{
                                                                    deadline.unix_ns - deadline.unix_ns % 1'000'000'000})
                                         : "It has no deadline"),
-          !is_marked && (obstacle.kind == forbidden || obstacle.kind == not_serving || obstacle.kind == missing)};
+          !is_marked && (obstacle.kind == forbidden || obstacle.kind == not_serving || obstacle.kind >= missing),
+          obstacle};
 }
 
 }  // namespace
@@ -70,20 +80,25 @@ std::vector<GroupWait> waits_of(const state::State& state, const model::Job& job
       Roster roster(state, job, group, purpose, groups[group.name]);
       const model::Allocation& first = *roster.in_order(allocs).front();
       if (purpose == migration && first.is_migrating()) {
-        out.push_back(drain_wait(first, *state.node(first.node_id), {}));
+        out.push_back(drain_wait(first, *state.node(first.node_id),
+                                 obstacle_of_marked(state, job, group, groups[group.name], first)));
       } else if (purpose == lower_count) {
-        out.push_back({&first, fmt::format("{} is above the count, and stays until {}.", first.name,
+        const auto taken = roster.take(first);
+        out.push_back({&first, fmt::format("{} is above the count, and stays until {}.{}", first.name,
                                            part.canarying() ? "a new version is promoted"
-                                                            : "the lower instances serve, or its node is drained")});
+                                                            : "the lower instances serve, or its node is drained",
+                                           part.canarying() || taken ? "" : " Now " + taken.error().text + ".")});
       } else if (const auto taken = roster.take(first); taken) {
         continue;
       } else if (purpose == migration) {
         out.push_back(drain_wait(first, *state.node(first.node_id), taken.error()));
       } else if (purpose == restart || rollout.goes_on(part)) {
         const bool has_deadline = purpose == update && part.known && part.state.progress_deadline > Duration{};
-        out.push_back({&first, fmt::format("The {} waits because {}. It continues when that changes{}.",
-                                           purpose == update ? "update" : "rolling restart", taken.error().text,
-                                           has_deadline ? ", or fails at its progress deadline" : "")});
+        out.push_back({&first,
+                       fmt::format("The {} waits because {}. It continues when that changes{}.",
+                                   purpose == update ? "update" : "rolling restart", taken.error().text,
+                                   has_deadline ? ", or fails at its progress deadline" : ""),
+                       false, taken.error()});
       }
     }
   }

@@ -11,9 +11,10 @@ scheduler::AllocList read_current_allocs(const Call& call, const model::Job& job
                                          std::vector<state::Ref<model::Allocation>>* owners = nullptr);
 
 struct GroupWait {
-  const model::Allocation* alloc = nullptr;  // the first one that waits
-  std::string text;                          // the reason, and what ends the wait
-  bool blocks_drain = false;                 // nothing that is under way will end it
+  const model::Allocation* alloc = nullptr;               // the first one that waits
+  std::string text;                                       // the reason, and what ends the wait
+  bool blocks_drain = false;                              // nothing that is under way will end it
+  std::optional<scheduler::Roster::Obstacle> obstacle{};  // unset for a stand-in, which holds nothing up
 };
 
 /// Returns at most one wait for each group and purpose.

@@ -5,7 +5,6 @@
 #include "core/api/overview/causes.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/scheduler/roster.hpp"
-#include "core/server/leader/drain_order.hpp"
 
 namespace core::api {
 namespace {
@@ -37,7 +36,7 @@ DrainEffect DrainEffects::of(const model::Allocation& alloc, const model::DrainS
   if (job.is_system())
     return {DrainAction::stop, false, is_forced ? "is stopped" : "is stopped last, as it is a system job"};
   const auto early = forecast_.before_deadline().alloc(alloc.id);
-  const bool waits = early != nullptr && !early->terminal() && !server::is_csi_plugin(job);
+  const bool waits = early != nullptr && !early->terminal() && !model::runs_csi_plugin(job);
   if (const auto next = forecast_.at_end().replacement_of(alloc.id)) return of_move(alloc, *next, waits, has_deadline);
   const model::AllocMetric* const failure = forecast_.failure_of(alloc);
   if (failure == nullptr && !job.is_service()) return effect_on_batch_work(is_forced, has_deadline);
@@ -94,11 +93,16 @@ const DrainEffects::Awaited& DrainEffects::awaited_by(const model::Allocation& a
   using scheduler::Roster;
   const auto allocs = scheduler::allocs_by_group(state, *job)[group->name];
   call_.budget.spend(100 * allocs.size());
-  const auto [kind, other, text] = Roster(state, *job, *group, Roster::Purpose::migration, allocs).obstacle_for(alloc);
+  const auto [kind, other, text, instance] =
+      Roster(state, *job, *group, Roster::Purpose::migration, allocs).obstacle_for(alloc);
   if (kind == Roster::Obstacle::Kind::forbidden)
     awaited.text = "moves when its migrate.max_parallel is above 0";
   else if (kind == Roster::Obstacle::Kind::leaving)
     awaited = {other->id, fmt::format("moves when {} has moved", other->name), "moves when its replacement is ready"};
+  else if (other == nullptr && instance != alloc.name)
+    awaited.text = fmt::format("moves when {} runs", instance);
+  else if (kind == Roster::Obstacle::Kind::no_node)
+    awaited.text = "is the last instance that serves. It moves when another node can take it";
   else if (other != nullptr)
     awaited = {other->id, fmt::format("moves when {} on {} is healthy", other->name, other->node_name),
                kind == Roster::Obstacle::Kind::recovering

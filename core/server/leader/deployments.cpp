@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "core/model/running.hpp"
 #include "core/scheduler/in_service.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/progress.hpp"
@@ -104,7 +105,7 @@ AllocVerdicts verdicts_of(Now now, const state::State& state, const model::Deplo
       out.changed_at = std::max(out.changed_at, alloc->deployment_status->modify_index);
       // The scheduler replaces fewer allocations while one is out of service, so it needs an evaluation after a
       // restart, a reboot or the recovery of a check.
-      if ((alloc->serves() && has_restarted(*alloc)) || scheduler::is_in_service(*alloc))
+      if ((model::is_running(*alloc) && has_restarted(*alloc)) || scheduler::is_available(*alloc))
         out.changed_at = std::max(out.changed_at, alloc->modify_index);
       return true;
     }
@@ -185,7 +186,7 @@ bool are_canaries_ready(const state::State& state, const model::Deployment& depl
   return std::ranges::all_of(deployment.task_groups, [&](const auto& group) {
     const auto healthy = std::ranges::count_if(group.second.placed_canaries, [&](const std::string& id) {
       const auto alloc = state.alloc(id);
-      return alloc != nullptr && alloc->serves() && scheduler::was_healthy(*alloc) &&
+      return alloc != nullptr && model::is_running(*alloc) && scheduler::was_healthy(*alloc) &&
              !scheduler::fails_update_checks(*alloc);
     });
     return healthy >= group.second.desired_canaries;

@@ -1,12 +1,14 @@
 #include "core/server/leader/restart_turns.hpp"
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "core/model/serving.hpp"
+#include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/roster.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 
@@ -47,13 +49,17 @@ WallTime latest_task_start(const model::Allocation& alloc) {
 }
 
 // A scheduler may be working from a snapshot that lacks a new turn.
-std::string scheduling_under_way(const state::State& state, const model::Job& job, const std::string& group) {
+std::string scheduling_under_way(const state::State& state, const model::Job& job, const std::string& group,
+                                 const scheduler::Roster& roster) {
   const auto deployment = state.latest_deployment(job.namespace_, job.id);
   if (deployment != nullptr && deployment->status == model::DeploymentStatus::running &&
       deployment->task_groups.contains(group)) {
     const model::DeploymentState& part = deployment->task_groups.at(group);
     if ((part.desired_canaries == 0 || part.promoted) && part.healthy_allocs < part.desired_total)
-      return "a deployment is in progress";
+      for (const auto& [id, one] : roster.instances())
+        if (one.condition != scheduler::Roster::Condition::unreachable && !one.alloc->terminal() &&
+            (scheduler::is_older(*one.alloc, job) || one.alloc->health() != true))
+          return fmt::format("a deployment is in progress, and has not finished with {}", one.alloc->name);
   }
   return has_due_evaluation(state, job) ? "an evaluation of the job is pending" : "";
 }
@@ -68,11 +74,12 @@ struct RestartTurns::Survey {
   const state::State& state;
   const model::Job& job;
   const model::TaskGroup& group;
-  scheduler::Roster roster;
   Duration min_healthy_time = usual_min_healthy_time;
   Duration timeout = usual_min_healthy_time + usual_healthy_deadline;
-  Allocs waiting{};  // they wait without a turn
-  Allocs ready{};    // those of `waiting` that may get one
+  std::optional<scheduler::Roster> roster{};
+  std::set<std::string_view> settled{};  // the IDs of those that serve steadily, with no restart ahead
+  Allocs waiting{};                      // they wait without a turn
+  Allocs ready{};                        // those of `waiting` that may get one
   bool was_halted = false;
   std::string overdue{};  // names an allocation that has not come back from its turn
   std::map<std::string, model::RestartTurn> turns{};
@@ -89,14 +96,19 @@ struct RestartTurns::Survey {
 
 RestartTurns::Decision RestartTurns::decide(Now now, const state::State& state, const model::Job& job,
                                             const model::TaskGroup& group, const Allocs& allocs) {
-  Survey survey{now, state, job, group, {state, job, group, scheduler::Roster::Purpose::restart, allocs}};
+  Survey survey{now, state, job, group};
   if (group.update && group.update->healthy_deadline > Duration{}) {
     survey.min_healthy_time = group.update->min_healthy_time;
     survey.timeout = group.update->min_healthy_time + group.update->healthy_deadline;
   }
   survey.was_halted = std::ranges::any_of(
       allocs, [](const auto* one) { return !one->terminal() && !stored_turn(*one).halted.empty(); });
-  for (const auto& [id, instance] : survey.roster.instances()) add(survey, *instance.alloc);
+  const auto is_settled = [&](const model::Allocation& alloc) {
+    return !has_restart_ahead(alloc) && is_steady(survey, alloc) && survey.settled.insert(alloc.id).second;
+  };
+  survey.roster.emplace(state, job, group, scheduler::Roster::Purpose::restart, allocs,
+                        scheduler::Observed{.is_steady = is_settled});
+  for (const auto& [id, instance] : survey.roster->instances()) add(survey, *instance.alloc);
   give_turns(survey);
   steady_ = std::move(survey.steady);
   due_at_ = std::move(survey.due_at);
@@ -111,18 +123,18 @@ RestartTurns::Decision RestartTurns::decide(Now now, const state::State& state, 
 }
 
 void RestartTurns::add(Survey& survey, const model::Allocation& alloc) const {
-  using enum scheduler::Roster::Standing;
-  const auto standing = survey.roster.instances().at(alloc.id).standing;
-  if (standing == failed || standing == unreachable) return;
-  const bool steady = standing > flapping && !has_restart_ahead(alloc) && is_steady(survey, alloc);
+  using enum scheduler::Roster::Condition;
+  const auto condition = survey.roster->instances().at(alloc.id).condition;
+  if (condition == failed || condition == unreachable) return;
+  const bool steady = survey.settled.contains(alloc.id);
   const bool waits = restart_limit_of(alloc) > 0;
-  if ((alloc.desired_transition.has_restart_turn() && !steady) || (waits && standing == failing)) {
-    add_waiting_tasks(survey.turns[alloc.id] = {.tasks = stored_turn(alloc).tasks}, alloc, standing == failing);
+  if ((alloc.desired_transition.has_restart_turn() && !steady) || (waits && condition == failing)) {
+    add_waiting_tasks(survey.turns[alloc.id] = {.tasks = stored_turn(alloc).tasks}, alloc, condition == failing);
+    survey.roster->add_disruption(alloc);
     return note_holder(survey, alloc);
   }
-  if (standing == serving && !steady) survey.roster.correct(alloc, unproven, false);
   if (waits) survey.waiting.push_back(&alloc);
-  if (waits && (standing == flapping || (standing == serving && steady))) survey.ready.push_back(&alloc);
+  if (waits && (condition == flapping || condition == serving)) survey.ready.push_back(&alloc);
 }
 
 bool RestartTurns::is_steady(Survey& survey, const model::Allocation& alloc) const {
@@ -139,7 +151,6 @@ bool RestartTurns::is_steady(Survey& survey, const model::Allocation& alloc) con
 }
 
 void RestartTurns::note_holder(Survey& survey, const model::Allocation& alloc) const {
-  survey.roster.correct(alloc, scheduler::Roster::Standing::failing, true);
   const auto known = due_at_.find(alloc.id);
   const Instant due_at = known != due_at_.end() ? known->second : survey.now.instant + survey.timeout;
   survey.due_at.emplace(alloc.id, due_at);
@@ -148,18 +159,19 @@ void RestartTurns::note_holder(Survey& survey, const model::Allocation& alloc) c
 }
 
 void RestartTurns::give_turns(Survey& survey) {
-  std::string why =
-      !survey.overdue.empty() ? survey.overdue : scheduling_under_way(survey.state, survey.job, survey.group.name);
+  std::string why = !survey.overdue.empty()
+                        ? survey.overdue
+                        : scheduling_under_way(survey.state, survey.job, survey.group.name, *survey.roster);
   // The longest running goes first, so that frequent changes still reach every allocation.
   std::ranges::sort(survey.ready, {}, [](const model::Allocation* one) {
     return std::tuple(latest_task_start(*one), std::string_view(one->id));
   });
-  const Allocs given = why.empty() ? survey.roster.take_some(survey.ready) : Allocs{};
+  const Allocs given = why.empty() ? survey.roster->take_some(survey.ready) : Allocs{};
   for (const model::Allocation* const alloc : given) add_waiting_tasks(survey.turns[alloc->id], *alloc, true);
   const bool advances = !given.empty() || survey.waiting.empty();
   if (advances || !halt_at_) halt_at_ = survey.now.instant + survey.timeout;
   if (advances || (!survey.was_halted && survey.overdue.empty() && !survey.has_reached(*halt_at_))) return;
-  if (why.empty()) why = survey.roster.obstacle_for(*survey.waiting.front()).text;
+  if (why.empty()) why = survey.roster->obstacle_for(*survey.waiting.front()).text;
   // The first reason stays, because each new one would be a write and a task event for the whole group.
   for (const model::Allocation* const alloc : survey.waiting) {
     const std::string told = stored_turn(*alloc).halted;

@@ -3,6 +3,7 @@
 #include <limits>
 
 #include "core/model/serving.hpp"
+#include "core/scheduler/in_service.hpp"
 #include "core/scheduler/rollout.hpp"
 #include "core/scheduler/roster.hpp"
 #include "core/scheduler/scale_in.hpp"
@@ -41,6 +42,12 @@ bool may_stay_above_count(const Claim& claim) {
 }
 
 }  // namespace
+
+bool is_in_service(const model::Allocation& alloc) { return is_available(alloc); }
+
+bool is_well(const model::Allocation& alloc) {
+  return is_available(alloc) && alloc.health().value_or(alloc.deployment_id.empty());
+}
 
 std::set<std::int32_t> indexes_to_drop(const state::State& snapshot, const std::map<std::int32_t, Claim>& holders,
                                        std::int32_t count) {

@@ -53,7 +53,7 @@ TEST_F(SilentNode, CountsAsMissingForAnUpdateAtOnce) {
   for (const model::DisconnectStrategy& block : std::vector<model::DisconnectStrategy>{
            {.lost_after = 1h}, {.lost_after = 1h, .replace = false}, {.stop_on_client_after = 1h}}) {
     world = {};
-    world.add_nodes(3);
+    world.add_nodes(4);
     const auto version = [&](const std::string& release) {
       model::Job out = service(3, release);
       out.constraints.push_back({"", "true", "distinct_hosts"});
@@ -65,7 +65,8 @@ TEST_F(SilentNode, CountsAsMissingForAnUpdateAtOnce) {
     report_all_healthy();
     ASSERT_EQ(of_release("a").size(), 2U);
     set_node(of_release("b").at(0)->node_id, block.stop_on_client_after ? NodeStatus::down : NodeStatus::disconnected);
-    EXPECT_EQ(of_release("b").size(), 1U) << live();
+    const bool cannot_come = block.replace == false;
+    EXPECT_EQ(of_release("b").size(), cannot_come ? 2U : 1U) << live();
   }
 }
 

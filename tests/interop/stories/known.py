@@ -69,6 +69,12 @@ def _waits_for_failing_check(case: Case) -> bool:
             and case.has_outcomes("waits", "finished") and case.ours.running == case.before)
 
 
+def _drain_skips_failed(case: Case) -> bool:
+    """In these stories, only an instance without reschedule attempts cannot come while another is drained."""
+    return (case.step.action == "drain" and case.step.job.shape is Shape.FAILED and len(case.before) < case.step.job.count
+            and case.has_outcomes("finished", "waits") and case.ours.running == case.before)
+
+
 def _thresholds_are_accepted(case: Case) -> bool:
     return case.step.job.shape is Shape.THRESHOLDS and case.has_outcomes("finished", "refused") and case.ours.running == [(0, 0)]
 
@@ -78,4 +84,5 @@ RULES = [Rule("a drained service allocation that has no room because of other jo
          Rule("while an instance below it does not serve", _higher_index_stays),
          Rule("a lower `count` in a version with canaries", _lower_count_waits_for_promotion),
          Rule("while other instances fail checks", _waits_for_failing_check),
+         Rule("a drain or update while an instance [cannot come]", _drain_skips_failed),
          Rule("`failures_before_critical` and `success_before_passing`", _thresholds_are_accepted)]

@@ -1,10 +1,9 @@
 #include "core/server/leader/gates/dependencies.hpp"
 
 #include <algorithm>
-#include <map>
 #include <utility>
 
-#include "core/model/serving.hpp"
+#include "core/scheduler/roster.hpp"
 #include "core/state/gates.hpp"
 #include "core/state/runs.hpp"
 
@@ -14,21 +13,23 @@ namespace {
 using enum DependencyState::Verdict;
 
 // Whether each group has its count of serving allocations of the current version, and the job has any.
-bool is_serving(const state::State& state, const model::Job& job) {
-  std::map<std::string_view, std::int64_t> missing;
-  for (const model::TaskGroup& group : job.task_groups) {
-    const std::int32_t wanted = job.is_per_node() ? std::min(group.count.value_or(1), 1) : group.count.value_or(1);
-    if (std::cmp_less(state.serving_if_reachable(job.namespace_, job.id, group.name), wanted)) return false;
-    if (wanted > 0) missing[group.name] = wanted;
-  }
-  if (missing.empty()) return false;
-  state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (alloc->job != nullptr && alloc->job->job_modify_index == job.job_modify_index &&
-        model::is_serving(*alloc, state.node(alloc->node_id).get()) && --missing[alloc->task_group] <= 0)
-      missing.erase(alloc->task_group);
-    return !missing.empty();
+bool is_fully_serving(const state::State& state, const model::Job& job) {
+  const auto wanted = [&](const model::TaskGroup& group) {
+    return job.is_per_node() ? std::min(group.count.value_or(1), 1) : group.count.value_or(1);
+  };
+  // The totals spare most jobs the search.
+  const auto is_short = [&](const model::TaskGroup& group) {
+    return std::cmp_less(state.serving_if_reachable(job.namespace_, job.id, group.name), wanted(group));
+  };
+  if (std::ranges::none_of(job.task_groups, wanted) || std::ranges::any_of(job.task_groups, is_short)) return false;
+  auto groups = scheduler::allocs_by_group(state, job);
+  return std::ranges::all_of(job.task_groups, [&](const model::TaskGroup& group) {
+    scheduler::AllocList& allocs = groups[group.name];
+    std::erase_if(allocs, [&](const model::Allocation* alloc) {
+      return alloc->job == nullptr || alloc->job->job_modify_index != job.job_modify_index;
+    });
+    return scheduler::Roster(state, job, group, scheduler::Roster::Purpose::census, allocs).serving() >= wanted(group);
   });
-  return missing.empty();
 }
 
 }  // namespace
@@ -57,7 +58,8 @@ DependencyState dependency_state(const state::State& state, const std::string& n
   }
   if (dependency.status != "jobRunning") return {open, "has not finished"};
   if (target->stop) return {impossible, "is stopped"};
-  return is_serving(state, *target) ? DependencyState{met, "is serving"} : DependencyState{open, "is not serving"};
+  return is_fully_serving(state, *target) ? DependencyState{met, "is serving"}
+                                          : DependencyState{open, "is not serving"};
 }
 
 bool are_dependencies_met(const state::State& state, const model::Job& job) {

@@ -6,9 +6,9 @@
 
 #include "core/describe/compare.hpp"
 #include "core/scheduler/batch_work.hpp"
+#include "core/scheduler/in_service.hpp"
 #include "core/scheduler/late_update.hpp"
 #include "core/scheduler/reschedule.hpp"
-#include "core/scheduler/rollout.hpp"
 #include "core/state/gates.hpp"
 #include "core/state/shortlists.hpp"
 
@@ -26,7 +26,9 @@ bool is_killed_work(const model::Allocation& stored, const model::Allocation& up
 /// Whether the report may end the wait of a node that has missed the deployment of a system job.
 bool may_free_late_update(const state::State& state, const model::Allocation& stored, const model::Allocation& update,
                           const model::Job& job) {
-  if (!job.is_system() || job.version == 0 || (scheduler::is_well(stored) && stored.unhealthy_checks.empty()))
+  if (!job.is_system() || job.version == 0) return false;
+  if (scheduler::is_available(stored) && stored.unhealthy_checks.empty() &&
+      stored.health().value_or(stored.deployment_id.empty()))
     return false;
   if (update.client_status == model::ClientStatus::pending) return false;
   const auto deployment = state.latest_deployment(job.namespace_, job.id);

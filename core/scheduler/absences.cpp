@@ -1,0 +1,116 @@
+#include "core/scheduler/absences.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "core/model/serving.hpp"
+#include "core/scheduler/claims.hpp"
+#include "core/scheduler/job_diff.hpp"
+#include "core/scheduler/own_allocs.hpp"
+#include "core/scheduler/roster.hpp"
+
+namespace core::scheduler {
+namespace {
+
+// The newest earlier version among the allocations, or `job` if there is none.
+const model::Job& earlier_version(const model::Job& job, const AllocList& allocs) {
+  const model::Job* found = &job;
+  for (const model::Allocation* const alloc : allocs)
+    if (alloc->job != nullptr && is_older(*alloc, job) && (found == &job || alloc->job->version > found->version))
+      found = alloc->job.get();
+  return *found;
+}
+
+Absence::Reason reason_of(const Claim& claim, const Rollout& rollout) {
+  using enum Absence::Reason;
+  if (claim.standing == Standing::away) return claim.replace_at ? delayed : silent;
+  if (claim.standing == Standing::cut_off || claim.standing == Standing::unheard) return delayed;
+  if (claim.standing != Standing::failed) return unplaced;
+  // A deployment that goes on either has such an allocation rescheduled, or fails.
+  const bool is_on_trial = rollout.is_of_current(*claim.alloc) && !rollout.has_failed() && !was_healthy(*claim.alloc);
+  return claim.replace_at || is_on_trial ? delayed : failed;
+}
+
+}  // namespace
+
+Absences::Absences(const state::State& state, const model::Job& job, const model::TaskGroup& group,
+                   const AllocList& present, const AllocList& absent, const AllocList& others)
+    : state_(state), job_(job), group_(group), staying_(present) {
+  staying_.insert(staying_.end(), others.begin(), others.end());
+  if (!job.is_per_node())
+    find_in_service_job(present, absent);
+  else
+    for (const model::Allocation* const alloc : absent)
+      if (alloc->terminal()) all_.push_back({0, alloc, Absence::Reason::failed});
+}
+
+void Absences::find_in_service_job(const AllocList& present, const AllocList& absent) {
+  using enum Absence::Reason;
+  model::Evaluation eval;
+  eval.id = "none";  // not the follow-up of any allocation
+  eval.namespace_ = job_.namespace_;
+  eval.job_id = job_.id;
+  const Rollout rollout(state_, &job_, eval, true);
+  const bool is_held = rollout.governs(group_) && !rollout.goes_on(rollout.part_of(group_));
+  if (is_held) version_ = &earlier_version(job_, present);
+
+  std::map<std::int32_t, const model::Allocation*> newest;
+  for (std::int32_t index = 0; index < group_.count.value_or(1); ++index)
+    newest.emplace_hint(newest.end(), index, nullptr);
+  for (const model::Allocation* const alloc : present) newest.erase(alloc->index());
+  if (newest.empty()) return;
+  for (const model::Allocation* const alloc : absent)
+    if (const auto one = newest.find(alloc->index()); one != newest.end())
+      if (one->second == nullptr || one->second->create_index < alloc->create_index) one->second = alloc;
+
+  const AllocList allocs = allocs_by_group(state_, job_)[group_.name];
+  const Progress progress(rollout.current_id(), allocs);
+  // The time of the last write stands for now. A later time only brings a replacement closer.
+  const auto claim_of = [&](const model::Allocation& alloc) {
+    return Classifier(state_, job_, eval, WallTime{alloc.modify_time}, rollout, progress).claim_of(alloc);
+  };
+  // Like RepairVersions, a held deployment fills only the instances that the group has had.
+  const auto is_new = [&](std::int32_t index) {
+    return (version_ == &job_ || index >= version_->find_group(group_.name)->count.value_or(1)) &&
+           std::ranges::none_of(allocs, [&](const model::Allocation* one) {
+             return one->index() == index && claim_of(*one).standing == Standing::vacated;
+           });
+  };
+  for (const auto& [index, alloc] : newest) {
+    Absence& absence = all_.emplace_back(index, alloc);
+    if (alloc != nullptr)
+      absence.reason = reason_of(claim_of(*alloc), rollout);
+    else if (is_held && !rollout.has_failed() && is_new(index))
+      absence.reason = held;
+    const bool is_back =
+        alloc != nullptr && !alloc->terminal() && model::is_reachable(state_.node(alloc->node_id).get());
+    if (absence.can_come() && !is_back && room() != Room::possible)
+      absence.reason = room() == Room::own_job ? own_job : no_node;
+  }
+}
+
+Room Absences::room() {
+  if (room_) return *room_;
+  NodeView nodes;
+  nodes.update(state_);
+  Cluster cluster(state_, nodes, job_.namespace_, job_.id, *version_);
+  Rng rng;  // the order of the nodes does not matter here
+  Selector selector(cluster, *version_, Algorithm::binpack, 0, rng);
+  std::set<std::string_view> staying;
+  for (const model::Allocation* const alloc : staying_) staying.insert(alloc->id);
+  std::map<SlotIndex, AllocList> own;
+  for (const auto& [name, allocs] : allocs_by_group(state_, job_)) {
+    const model::TaskGroup* const group = job_.find_group(name);
+    for (const model::Allocation* const alloc : allocs) {
+      if (alloc->terminal()) continue;
+      if (name == group_.name ? staying.contains(alloc->id) : group != nullptr && alloc->index() < group->count)
+        own[cluster.find(alloc->node_id)].push_back(alloc);
+      else
+        selector.stop(*alloc);
+    }
+  }
+  return *(room_ = room_beside(own, cluster, selector, *version_->find_group(group_.name)));
+}
+
+}  // namespace core::scheduler
