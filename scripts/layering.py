@@ -73,7 +73,9 @@ SIMULATOR = {
     "rules/raft": "rules rules/raft/safety worlds/cluster",
     "rules/tasks": "rules rules/coverage rules/jobs worlds/cluster",
     "rules/cluster": "rules rules/api/values.hpp rules/coverage rules/jobs rules/tasks scenario worlds/cluster",
-    "rules/watch": "rules rules/cluster rules/coverage rules/gossip rules/jobs rules/raft rules/tasks scenario worlds/cluster",
+    "rules/rest": "rules/judging.hpp",
+    "rules/watch": "rules rules/cluster rules/coverage rules/gossip rules/jobs rules/raft rules/rest rules/tasks scenario "
+                   "worlds/cluster",
     "report/page": "",
     "report": "report/page rules scenario worlds/cluster",
     "drive/generated": "",
@@ -87,7 +89,7 @@ SIMULATOR = {
     "worlds": "rules/violation.hpp",
     "worlds/api": "drive/api worlds",
     "worlds/gossip": "property worlds",
-    "worlds/leader": "drive/generated rules/jobs worlds",
+    "worlds/leader": "drive/generated rules/jobs rules/rest worlds",
     "worlds/raft": "property rules/raft/steps worlds",
     "run": "drive/expect drive/faults drive/generated drive/workload report rules rules/cluster rules/watch scenario worlds/cluster",
     "search": "run scenario worlds worlds/api worlds/gossip worlds/leader worlds/raft",
@@ -101,7 +103,7 @@ SIMULATOR = {
                       "tools/debug tools/load tools/records worlds/gossip",
     "tools/rehearse": "drive/faults report report/page rules/jobs rules/watch run scenario search tools/commands worlds/cluster",
     "tools/try": "report run scenario scenario/needs tools/commands worlds/cluster",
-    "package/released": "property rules rules/jobs search worlds/cluster worlds/leader",
+    "package/released": "property rules rules/jobs rules/watch search worlds/cluster worlds/leader",
 }
 # Simulated agents have the agent's real settings, and simulated operators type the real commands.
 FOR_THE_SIMULATOR = ["core", "io-sim", "agent/config", "agent/cli"]
@@ -110,7 +112,9 @@ FOR_RULES = ["core/crypto", "core/describe", "core/gossip/gossip.hpp", "core/key
              "core/server/consensus/entries.hpp", "core/server/consensus/pure_results.hpp", "core/state", "core/storage",
              "core/template", "core/world", "io-sim"]
 ALLOWED |= {"simulator": FOR_THE_SIMULATOR, "simulator/rules": FOR_RULES, "simulator/rules/api": ["core/crypto"],
-            "simulator/rules/jobs": ["core/describe", "core/model", "core/state", "core/world"]}
+            "simulator/rules/jobs": ["core/describe", "core/model", "core/state", "core/world"],
+            # REST is the exception: it judges whether that code was called.
+            "simulator/rules/rest": ["core/describe", "core/model", "core/scheduler", "core/server", "core/state"]}
 OURS = re.compile(r'^\s*#include "((?:core|io-real|io-sim|simulator|agent|tests)/[^"]+)"')
 
 

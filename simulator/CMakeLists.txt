@@ -21,11 +21,15 @@ target_link_libraries(simulator_generated PUBLIC core_state Boost::json PRIVATE 
 simulator_library(simulator_promises rules/jobs)
 target_link_libraries(simulator_promises PUBLIC core_state PRIVATE core_world PkgConfig::re2)
 
+simulator_library(simulator_rest rules/rest)
+target_link_libraries(simulator_rest PUBLIC core_api core_scheduler core_server core_state)
+
 simulator_library(simulator_raft_rules rules/raft/safety rules/raft/steps)
 target_link_libraries(simulator_raft_rules PUBLIC core_describe core_raft)
 
 simulator_library(simulator_quick worlds/leader)
-target_link_libraries(simulator_quick PUBLIC simulator_generated simulator_promises core_api core_server io_sim PRIVATE core_client)
+target_link_libraries(simulator_quick PUBLIC simulator_generated simulator_promises core_api core_server io_sim
+  PRIVATE core_client simulator_rest)
 
 simulator_library(simulator_api drive/api rules/api)
 target_link_libraries(simulator_api PUBLIC io_sim simulator_generated Boost::json PRIVATE core_crypto)
@@ -56,7 +60,7 @@ target_link_libraries(simulator
   PUBLIC simulator_scenario io_sim core_agent core_scheduler core_raft core_state core_wire_protobuf
     simulator_api simulator_generated simulator_mutants simulator_promises simulator_property
   PRIVATE agent_cli core_client core_gossip core_server core_wire_rpc core_wire_serf
-    simulator_explore simulator_load simulator_page simulator_quick simulator_rehearse simulator_shards simulator_try
+    simulator_explore simulator_load simulator_page simulator_quick simulator_rehearse simulator_rest simulator_shards simulator_try
     Boost::json Threads::Threads ZLIB::ZLIB PkgConfig::fyaml)
 
 add_custom_target(simulator_build_id BYPRODUCTS ${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp

@@ -48,6 +48,7 @@ TEST(RuleTable, RetiredNamesMeanTheirSuccessors) {
         << name;
   EXPECT_TRUE(names_rule("HEALTHY", "HEALTHY"));
   EXPECT_TRUE(names_rule("HEALTHY", "UPDATE"));
+  EXPECT_TRUE(names_rule("EVALEND", "REST"));
   EXPECT_FALSE(names_rule("ROLLOUT", "DRAIN"));
 }
 

@@ -2,9 +2,9 @@
 
 #include <iterator>
 
+#include "core/model/volume_use.hpp"
 #include "core/scheduler/batch_work.hpp"
 #include "core/scheduler/pacing.hpp"
-#include "core/server/leader/drain_order.hpp"
 
 namespace core::api {
 namespace {
@@ -75,7 +75,7 @@ void DrainForecast::migrate_services() {
   for (const std::string& id : draining_)
     forecast_.state().live_allocs_of_node(id, [&](const state::Ref<model::Allocation>& alloc) {
       const auto key = alloc->terminal() ? std::nullopt : key_of(*alloc);
-      if (key && alloc->job->is_service() && !server::is_csi_plugin(*alloc->job)) {
+      if (key && alloc->job->is_service() && !model::runs_csi_plugin(*alloc->job)) {
         moving.insert(*key);
         if (alloc->is_migrating()) marked.insert(*key);
       }

@@ -3,8 +3,9 @@
 #include <map>
 #include <set>
 
+#include "core/model/serving.hpp"
+#include "core/model/volume_use.hpp"
 #include "core/scheduler/pacing.hpp"
-#include "core/server/leader/drain_order.hpp"
 #include "core/server/leader/job_rows.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/state/shortlists.hpp"
@@ -21,7 +22,7 @@ enum class DrainTurn { never, paced, at_deadline, last };
 DrainTurn drain_turn(const model::Allocation& alloc, const model::DrainStrategy& drain) {
   if (alloc.job == nullptr || alloc.client_terminal()) return DrainTurn::never;
   if (alloc.job->is_system()) return drain.ignore_system_jobs ? DrainTurn::never : DrainTurn::last;
-  if (is_csi_plugin(*alloc.job)) return DrainTurn::last;
+  if (model::runs_csi_plugin(*alloc.job)) return DrainTurn::last;  // the others need it to release their volumes
   return alloc.job->is_service() ? DrainTurn::paced : DrainTurn::at_deadline;
 }
 
@@ -134,7 +135,7 @@ Decision Drains::decide_node(Now now, const std::string& id) const {
   const auto node = draining_node(state(), id);
   if (node == nullptr) return {};
   const bool is_late = node->drain_strategy->is_over(now.wall);
-  const bool is_silent = node->status == model::NodeStatus::down || node->status == model::NodeStatus::disconnected;
+  const bool is_silent = !model::is_reachable(node.get());
   bool waits = false;
   SeenSinceDeadline seen;
   state().live_allocs_of_node(id, [&](const state::Ref<model::Allocation>& alloc) {

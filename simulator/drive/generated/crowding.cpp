@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/running.hpp"
 #include "simulator/drive/generated/job_text.hpp"
 #include "simulator/drive/generated/storage.hpp"
 
@@ -57,7 +58,7 @@ Step run_crowding_job(Scene& scene, std::size_t number) {
 Drawn disturb_instance(Scene& scene) {
   core::state::Ref<core::model::Allocation> first;
   scene.state.allocs_of_job(scene.mix.name_space, scene.id, [&](const auto& alloc) {
-    if (alloc->serves() && (first == nullptr || alloc->name < first->name)) first = alloc;
+    if (core::model::is_running(*alloc) && (first == nullptr || alloc->name < first->name)) first = alloc;
     return true;
   });
   if (first == nullptr) return std::nullopt;

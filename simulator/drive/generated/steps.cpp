@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/running.hpp"
 #include "core/state/holds.hpp"
 #include "simulator/drive/generated/broken_jobs.hpp"
 #include "simulator/drive/generated/crowding.hpp"
@@ -18,6 +19,7 @@
 #include "simulator/drive/generated/moves.hpp"
 #include "simulator/drive/generated/placement_blocks.hpp"
 #include "simulator/drive/generated/storage.hpp"
+#include "simulator/drive/generated/tight_fits.hpp"
 
 namespace simulator::generated {
 namespace {
@@ -147,7 +149,8 @@ Drawn fail(Scene& scene) {
 Ref<model::Allocation> running_alloc(Scene& scene) {
   std::vector<Ref<model::Allocation>> running;
   scene.state.allocs("", [&](const Ref<model::Allocation>& alloc) {
-    if (alloc->serves() && (alloc->job_id == scene.id || alloc->job->parent_id == scene.id)) running.push_back(alloc);
+    if (model::is_running(*alloc) && (alloc->job_id == scene.id || alloc->job->parent_id == scene.id))
+      running.push_back(alloc);
     return true;
   });
   if (running.empty()) return nullptr;
@@ -400,6 +403,7 @@ Step draw_step(Dice& dice, const Mix& mix, const core::state::State& state, Desk
   if (Drawn step = set_up_storage(scene)) return std::move(*step);
   if (Drawn step = mix.has("broken_jobs") ? break_job(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("crowding") ? crowd(scene) : std::nullopt) return std::move(*step);
+  if (Drawn step = mix.has("tight_fits") ? disturb_tight_fit(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("gates") ? line_up(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("moves") ? move_cluster(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("corrections") ? correct(scene) : std::nullopt) return std::move(*step);

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/keyring/wrapping.hpp"
+#include "core/server/leader/scheduling/blocked_evals.hpp"
 #include "simulator/package/released/key_wrapper.hpp"
 
 namespace core::server {
@@ -11,6 +12,11 @@ namespace {
 constexpr Duration wrapping_pause = 5s;
 
 }  // namespace
+
+void BlockedEvals::flush() {
+  by_job_.clear();
+  changed_at_.clear();
+}
 
 bool KeyWrapper::has_provider() const { return KeyWrapping(leader_, "").provider().value_or(nullptr) != nullptr; }
 

@@ -1,9 +1,10 @@
-// The checkers that earlier releases had for jobs. Each runs the job rule that has taken over its checks.
+// The checkers that earlier releases had for jobs. Each runs the rule that has taken over its checks.
 #pragma once
 
 #include "simulator/rules/checker.hpp"
 #include "simulator/rules/jobs/promises.hpp"
 #include "simulator/rules/jobs/room.hpp"
+#include "simulator/rules/watch/rest_watch.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::checkers {
@@ -101,6 +102,21 @@ class Overdue final : public RetiredChecker {
 
  private:
   std::size_t region_;
+};
+
+class Woken final : public Checker {
+ public:
+  explicit Woken(std::size_t region) : rule_(make_rest(region)) {}
+  std::string_view invariant() const override { return "EVALEND"; }
+  Wrong committed(const Commit& commit) override { return rule_->committed(commit); }
+  Wrong at_intervals(const Round& round) override { return rule_->at_intervals(round); }
+
+  static constexpr core::Duration patience{1'500'000'000};
+  static constexpr core::Duration refused_patience{150'000'000'000};
+  static constexpr std::size_t max_looked_at = 16;
+
+ private:
+  std::shared_ptr<Rule> rule_;  // the released class can be copied
 };
 
 inline std::optional<std::string> over_capacity(const core::state::State& state, const std::string& node_id) {

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/describe/text.hpp"
+#include "core/model/running.hpp"
 #include "simulator/rules/cluster/room.hpp"
 #include "simulator/rules/cluster/task_causes.hpp"
 #include "simulator/rules/jobs/arrivals.hpp"
@@ -272,13 +273,14 @@ class Ending {
       };
       for (const model::Task& task : group->tasks)
         if (const auto found = processes.find({alloc->id, task.name}); found != processes.end() && !found->second.ended)
-          add(task.services, alloc->serves());
+          add(task.services, model::is_running(*alloc));
       // Whatever its tasks wait for. Older servers list nothing of an allocation that is pending.
       const bool has_begun = std::ranges::any_of(alloc->task_states, [](const auto& task) {
         return task.second.started_at.is_set() || task.second.restarts > 0;
       });
       const bool is_pending = alloc->client_status == model::ClientStatus::pending;
-      add(group->services, alloc->serves() || (is_pending && has_begun && (!of_nomad || !has_older_servers())));
+      add(group->services,
+          model::is_running(*alloc) || (is_pending && has_begun && (!of_nomad || !has_older_servers())));
       return true;
     });
   }

@@ -4,7 +4,9 @@
 //   an update                 `count - update.max_parallel`
 //   a rolling restart         `count - template.max_parallel`; a system job's count is its number of live allocations
 //   a lower count             the new `count`, unless volumes fix the indexes
+//   its move for a spread     `count - 1`, and at least one
 //
+// The first three need one less for each instance that cannot come.
 // Nor is a canary promoted while its checks fail. An instance that another action has already taken does not count, so
 // actions cannot add up. The hosts overrule the rows wherever the servers have had time to learn the truth.
 // OVERLAP checks that `start_before_stop` keeps the full count, and UPDATE paces the updates of system jobs.
@@ -14,10 +16,14 @@
 
 #include <fmt/format.h>
 
+#include "core/model/running.hpp"
+#include "core/model/stop_reason.hpp"
+#include "simulator/rules/jobs/absences.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/rollouts.hpp"
 #include "simulator/rules/jobs/room.hpp"
+#include "simulator/rules/jobs/spread_moves.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
 
 namespace simulator::promises {
@@ -51,7 +57,7 @@ class Availability final : public Promise {
   }
 
  private:
-  enum class Cause { migration, update, restart, lower_count };
+  enum class Cause { migration, update, restart, lower_count, spread };
   struct Floor {
     std::int64_t instances = 0;
     const char* action = "";
@@ -75,6 +81,9 @@ class Availability final : public Promise {
     if (is_migrating(after)) return is_moved_by_hand(after) ? std::nullopt : std::optional(Cause::migration);
     if (change.cause_of_stop(after) == StopCause::lower_count) return Cause::lower_count;
     if (incoming_of(change.before, before) != nullptr) return std::nullopt;
+    if (after.server_terminal() && model::stop_reason(after.desired_description) == model::StopReason::migration &&
+        moves_for_spread(change.before, before, change.after.alloc(after.next_allocation)))
+      return Cause::spread;
     const bool is_updated = change.cause_of_stop(after) == StopCause::update || awaits_its_stop(change.after, after);
     return is_updated ? std::optional(Cause::update) : std::nullopt;
   }
@@ -120,7 +129,7 @@ class Availability final : public Promise {
         if (drain && drain->is_over(change.now + terms_.clock_error)) return {};
         // Such a migration takes nothing away until its replacement serves, which OVERLAP checks.
         if (group.spec->migrate && group.spec->migrate->start_before_stop && !has_one_writer(*group.spec) &&
-            !has_one_writer(spec_of(taken)))
+            !has_one_writer(spec_of(taken)) && !holds_its_port_everywhere(state, group))
           return {};
         return {group.count() - (group.spec->migrate ? group.spec->migrate->max_parallel : 1), "a migration"};
       }
@@ -144,8 +153,11 @@ class Availability final : public Promise {
                      gives_its_room(change, *one.after);
             }))
           return {group.count(), "a lower count"};
-        return {rolls(*group.job, *group.spec) ? group.count() - group.spec->update->max_parallel : 0,
+        if (!rolls(*group.job, *group.spec)) return {};
+        return {group.count() - group.spec->update->max_parallel - given_up(change, state, group, false).uncovered,
                 "a lower count that needs room"};
+      case Cause::spread:
+        return {std::max<std::int64_t>(1, group.count() - 1), "a move for the spread"};
     }
     return {};
   }
@@ -166,6 +178,7 @@ class Availability final : public Promise {
     const model::Allocation& decided = later != nullptr && later != latest ? *later : alloc;
     const bool is_in_service =
         passes_checks(alloc) ? serves(change, state, group, alloc) : counts_as_serving(state, alloc);
+    if (cause == Cause::spread) return is_in_service && !decided.server_terminal();
     if (cause == Cause::lower_count)
       return is_in_service && !(decided.server_terminal() && decided.index() >= group.count());
     // The leader orders its marks, turns and plans, so it cannot have missed one. An operator's stop can overtake them.
@@ -178,7 +191,7 @@ class Availability final : public Promise {
     const bool ignores_checks = cause == Cause::update ? !updates_heed_checks(spec_of(alloc))
                                                        : cause == Cause::migration && group.spec->migrate &&
                                                              group.spec->migrate->health_check != "checks";
-    return ignores_checks ? alloc.serves() : is_in_service;
+    return ignores_checks ? model::is_running(alloc) : is_in_service;
   }
 
   Wrong judge_group(const Change& change, const State& state, Cause cause, const Allocs& taken) const {
@@ -190,7 +203,10 @@ class Availability final : public Promise {
     for (const Alloc& one : taken) {
       const Alloc then = state.alloc(one->id);
       if (!serves(change, state, group, *then) || then->desired_transition.has_restart_turn()) continue;
-      if (const Floor floor = floor_of(change, state, group, cause, *then); judged(left < floor.instances))
+      Floor floor = floor_of(change, state, group, cause, *then);
+      if (left < floor.instances && cause < Cause::lower_count)
+        floor.instances -= given_up(change, state, group, cause == Cause::migration).uncovered;
+      if (judged(left < floor.instances))
         return fmt::format("{} takes {} away and leaves {} serving in {}, which needs {}", floor.action,
                            title_of(*then), left, group.title(), floor.instances);
     }

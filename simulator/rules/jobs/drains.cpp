@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "simulator/rules/jobs/absences.hpp"
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/pairs.hpp"
@@ -178,16 +179,12 @@ class Drains final : public Promise {
 
   static bool waits_for_own_port(const Moment& moment, const model::Allocation& alloc) {
     const Group group = group_in(moment.state, alloc);
-    if (!group.is_wanted() || !has_version(alloc, *group.job) ||
-        (group.spec->migrate && group.spec->migrate->start_before_stop) || group.spec->networks.empty() ||
-        std::ranges::all_of(group.spec->networks[0].reserved_ports, &model::Port::ignore_collision))
-      return false;
-    return std::ranges::all_of(moment.nodes, [&](const Ref<model::Node>& node) {
-      return !node->ready() || std::ranges::any_of(group.allocs, [&](const Alloc& one) {
-        return one->node_id == node->id && !one->terminal() && one->next_allocation.empty() &&
-               has_version(*one, *group.job);
-      });
-    });
+    if (!group.is_wanted() || !has_version(alloc, *group.job)) return false;
+    if (group.spec->migrate && group.spec->migrate->start_before_stop)
+      return group.count() > 1 && incoming_of(moment.state, alloc) == nullptr &&
+             holds_its_port_everywhere(moment.state, group);
+    return holds_its_port_everywhere(moment.state, group) ||
+           std::ranges::none_of(moment.nodes, [](const Ref<model::Node>& node) { return node->ready(); });
   }
 
   static bool is_all_healthy(const State& state, const model::Allocation& alloc) {

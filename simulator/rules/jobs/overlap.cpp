@@ -1,11 +1,13 @@
 // OVERLAP: with `start_before_stop`, an update or a migration stops an allocation only once its replacement serves or,
 // if the two cannot run together, has fetched what it needs. They run together if there is room, but never on data that
 // has one writer. An instance has at most one such replacement, an update has at most `max_parallel`, and each pair
-// ends.
+// ends. A migration does not wait for room that its own job holds.
 #include <algorithm>
 
 #include <fmt/format.h>
 
+#include "core/model/running.hpp"
+#include "simulator/rules/jobs/absences.hpp"
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/pairs.hpp"
@@ -29,7 +31,7 @@ class Overlap final : public Promise {
       const StopCause cause = change.cause_of_stop(alloc);
       const bool is_voluntary = cause == StopCause::migration || cause == StopCause::update;
       if (is_voluntary && !is_replaced_on_older_client(change.after, alloc) &&
-          !change.was_right([&](const State& state) { return may_stop(change.now, state, state.alloc(alloc.id)); }))
+          !change.was_right([&](const State& state) { return may_stop(change, state, state.alloc(alloc.id)); }))
         return title_of(alloc) +
                " is stopped before its replacement is ready, although its group sets start_before_stop";
     }
@@ -76,14 +78,22 @@ class Overlap final : public Promise {
     return node != nullptr && !node->attributes.contains(model::handover_attribute);
   }
 
-  bool may_stop(WallTime now, const State& state, const Alloc& old) const {
+  bool may_stop(const Change& change, const State& state, const Alloc& old) const {
+    const WallTime now = change.now;
     if (old == nullptr) return false;
     if (!asks(bare_group_in(state, *old).spec, is_migrating(*old))) return true;
-    if (!old->serves() || !is_reached(state, *old) || is_on_trial(state, *old) || outgoing_of(state, *old) != nullptr)
+    if (!model::is_running(*old) || !is_reached(state, *old) || is_on_trial(state, *old) ||
+        outgoing_of(state, *old) != nullptr)
       return true;
     const Alloc next = incoming_of(state, *old);
     if (next != nullptr && is_ready(now, state, *next)) return true;
     if (!is_migrating(*old)) return false;
+    // Its own job leaves the replacement no room, perhaps only after this plan's placements.
+    const auto lacks_room = [&](const State& then) {
+      const Group group = group_in(then, *old);
+      return group.is_wanted() && group.count() > 1 && may_lack_own_room(then, group, true);
+    };
+    if ((next == nullptr || next->terminal()) && (lacks_room(state) || lacks_room(change.after))) return true;
     const auto drain = state.node(old->node_id)->drain_strategy;
     return (drain && drain->is_over(now + terms_.clock_error)) || old->desired_transition.no_shutdown_delay == true ||
            (next != nullptr && health_of(*next) == false && !is_reported_serving(state, *old));

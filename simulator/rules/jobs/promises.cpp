@@ -10,6 +10,7 @@
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/room.hpp"
+#include "simulator/rules/jobs/spread_moves.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -44,10 +45,10 @@ void note_edits(Change& change, const state::Touched& row) {
 }
 
 // Returns nullopt if the state has no reason for the stop.
-std::optional<StopCause> cause_in(const State& state, const model::Allocation& then, bool is_replaced) {
+std::optional<StopCause> cause_in(const State& state, const model::Allocation& then, const Alloc& replacement) {
   const Group group = bare_group_in(state, then);
   if (!group.is_wanted() || !is_live(then) || !is_on_ready_node(state, then)) return StopCause::other;
-  if (!is_replaced) {
+  if (replacement == nullptr) {
     const auto has_its_place = [&](const Alloc& one) {
       return Past::place_of(*one) == Past::place_of(then) && one->id != then.id && !one->server_terminal() &&
              !is_on_trial(state, *one) && !(one->handover && one->handover->from == then.id) &&
@@ -63,6 +64,7 @@ std::optional<StopCause> cause_in(const State& state, const model::Allocation& t
     if (then.index() >= group.count()) return is_migrating(then) ? StopCause::other : StopCause::lower_count;
   }
   if (is_migrating(then)) return StopCause::migration;
+  if (moves_for_spread(state, then, replacement)) return StopCause::other;
   return has_version(then, *group.job) ? std::nullopt : std::optional(StopCause::update);
 }
 
@@ -76,7 +78,9 @@ StopCause Change::cause_of_stop(const model::Allocation& alloc) const {
   std::optional<StopCause> found;
   const bool is_unclear = was_right([&](const State& state) {
     const Alloc then = state.alloc(alloc.id);
-    const auto cause = then == nullptr || then->server_terminal() ? std::nullopt : cause_in(state, *then, is_replaced);
+    const auto cause = then == nullptr || then->server_terminal()
+                           ? std::nullopt
+                           : cause_in(state, *then, is_replaced ? next : nullptr);
     return cause && std::exchange(found, cause).value_or(*cause) != *cause;
   });
   return is_unclear ? StopCause::other : found.value_or(StopCause::other);

@@ -4,6 +4,7 @@
 #include <set>
 #include <string_view>
 
+#include "core/model/running.hpp"
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/room.hpp"
 
@@ -65,7 +66,7 @@ bool is_complete(const State& state, const model::Deployment& deployment, const 
   if (is_superseded(state, deployment)) return false;
   if (awaits_promotion(deployment, group))
     return std::ranges::count_if(allocs_in(state, deployment, group), [&](const Alloc& alloc) {
-             return is_canary(*alloc) && alloc->serves() && is_on_ready_node(state, *alloc) &&
+             return is_canary(*alloc) && model::is_running(*alloc) && is_on_ready_node(state, *alloc) &&
                     (passes_checks(*alloc) || spec_of(*alloc).update->health_check != "checks") &&
                     health_of(*alloc) == true;
            }) >= deployment.task_groups.at(group).desired_canaries;

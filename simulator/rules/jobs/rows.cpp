@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/describe/compare.hpp"
+#include "core/model/running.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -220,7 +221,7 @@ bool serves_as_a_whole(const model::Allocation& alloc, const std::string& servic
 
 bool is_reported_up(const State& state, const model::Allocation& alloc) {
   const auto node = state.node(alloc.node_id);
-  if (!alloc.serves() || alloc.tasks_stopping || node == nullptr ||
+  if (!model::is_running(alloc) || alloc.tasks_stopping || node == nullptr ||
       (node->status != model::NodeStatus::ready && node->status != model::NodeStatus::initializing))
     return false;
   int main = 0, running = 0, finished = 0;

@@ -14,6 +14,7 @@
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/room.hpp"
+#include "simulator/rules/jobs/spread_moves.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -144,6 +145,7 @@ class Choice {
     bool can_keep_disk = false;
     const Alloc previous = outlook_.state.alloc(predecessor_of(alloc_));
     if (previous != nullptr && previous->desired_transition.migrate_to == alloc_.node_id) return std::nullopt;
+    if (previous != nullptr && moves_for_spread(outlook_.state, *previous, alloc_)) return std::nullopt;
     const bool is_sticky = group_.ephemeral_disk && (group_.ephemeral_disk->sticky || group_.ephemeral_disk->migrate);
     outlook_.state.nodes("", [&](const Ref<model::Node>& node) {
       if (!has_room(outlook_, *alloc_.job, group_, *node)) return true;

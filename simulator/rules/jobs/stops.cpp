@@ -8,6 +8,7 @@
 #include "core/describe/text.hpp"
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/spread_moves.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
 
 namespace simulator::promises {
@@ -31,7 +32,12 @@ class Stops final : public Promise {
                            after->job->version);
       if (before->terminal() || after->desired_status != model::DesiredStatus::stop) continue;
       const std::string& id = after->id;
-      if (judged(!change.was_right([&](const State& state) { return may_be_stopped(state, state.alloc(id)); })))
+      const auto has_reason = [&](const State& state) {
+        const Alloc then = state.alloc(id);
+        return may_be_stopped(state, then) ||
+               (then != nullptr && moves_for_spread(state, *then, change.after.alloc(after->next_allocation)));
+      };
+      if (judged(!change.was_right(has_reason)))
         return fmt::format("{} is stopped without a reason (\"{}\")", title_of(*after), after->desired_description);
     }
     return std::nullopt;

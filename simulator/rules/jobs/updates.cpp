@@ -1,17 +1,19 @@
 // UPDATE: a new version replaces at most `max_parallel` allocations at a time, none before its canaries are promoted,
 // and none while its deployment is paused or failed. Until promotion, replacements for failures use the old version. An
 // update that is not blocked reaches every allocation. It stops no healthy allocation while `max_parallel` others are
-// not healthy.
+// not healthy, apart from those that cannot come.
 #include <algorithm>
 #include <map>
 #include <set>
 
 #include <fmt/format.h>
 
+#include "simulator/rules/jobs/absences.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/rollouts.hpp"
 #include "simulator/rules/jobs/room.hpp"
+#include "simulator/rules/jobs/spread_moves.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -29,7 +31,12 @@ class Updates final : public Promise {
         return fmt::format("{} is an initial allocation of a job with an update block but has no deployment",
                            title_of(*after));
       const Alloc previous = change.after.alloc(after->previous_allocation);
-      if (previous != nullptr && !has_version(*previous, *after->job) && rolls(*after->job, spec_of(*after)))
+      const auto is_moved = [&](const State& state) {
+        const Alloc then = state.alloc(previous->id);
+        return then != nullptr && moves_for_spread(state, *then, change.after.alloc(previous->next_allocation));
+      };
+      if (previous != nullptr && !has_version(*previous, *after->job) && rolls(*after->job, spec_of(*after)) &&
+          !(may_move_for_spread(bare_group_in(change.before, *previous)) && change.was_right(is_moved)))
         successors[after->task_group].push_back(after);
     }
     for (const auto& entry : successors) {
@@ -83,7 +90,7 @@ class Updates final : public Promise {
   // Counts the stops, whether or not their replacements were placed.
   static Wrong judge_availability(const Change& change, const State& state, const Group& group) {
     if (group.spec == nullptr || !rolls(*group.job, *group.spec)) return std::nullopt;
-    std::int32_t stopped = 0, healthy_stopped = 0, not_healthy = 0;
+    std::int32_t stopped = 0, healthy_stopped = 0, not_healthy = 0, silent = 0;
     for (const Alloc& alloc : group.allocs) {
       const Alloc later = change.after.alloc(alloc->id);
       if (later == nullptr || alloc->terminal() || is_canary(*alloc) || is_migrating(*alloc) ||
@@ -98,6 +105,7 @@ class Updates final : public Promise {
       const bool is_healthy = alloc->client_status == model::ClientStatus::running &&
                               health_of(*alloc).value_or(alloc->deployment_id.empty());
       stopped += is_stopped ? 1 : 0;
+      silent += !is_healthy && !is_on_ready_node(state, *alloc) ? 1 : 0;
       // A canary of a system job replaces an allocation. It does not wait for allocations on nodes that had none.
       const Alloc next = is_stopped ? change.after.alloc(later->next_allocation) : nullptr;
       const bool is_for_canary = is_per_node(*group.job) && next != nullptr && is_canary(*next);
@@ -107,6 +115,9 @@ class Updates final : public Promise {
       not_healthy += is_healthy && (passes_checks(*alloc) || !updates_heed_checks(spec_of(*alloc))) ? 0 : 1;
     }
     const std::int32_t limit = group.spec->update->max_parallel;
+    if (healthy_stopped + not_healthy > limit)
+      not_healthy -=
+          std::min<std::int32_t>(silent, static_cast<std::int32_t>(given_up(change, state, group, false).instances));
     if (stopped <= limit && (healthy_stopped == 0 || healthy_stopped + not_healthy <= limit)) return std::nullopt;
     return fmt::format(
         "an update stops {} allocations of {}, {} of them healthy, while {} are not healthy; max_parallel is {}",

@@ -15,7 +15,6 @@
 #include "simulator/rules/cluster/readable.hpp"
 #include "simulator/rules/cluster/root_keys.hpp"
 #include "simulator/rules/cluster/shared.hpp"
-#include "simulator/rules/cluster/woken.hpp"
 #include "simulator/rules/cluster/wrapped_keys.hpp"
 #include "simulator/rules/gossip/no_false.hpp"
 #include "simulator/rules/gossip/rate.hpp"
@@ -45,6 +44,7 @@
 #include "simulator/rules/tasks/task_templates.hpp"
 #include "simulator/rules/tasks/task_volumes.hpp"
 #include "simulator/rules/tasks/undisturbed.hpp"
+#include "simulator/rules/watch/rest_watch.hpp"
 #include "simulator/rules/watch/rule_setup.hpp"
 
 namespace simulator::checkers {
@@ -141,8 +141,8 @@ constexpr RuleRow cluster_rows[] = {
     {"RATE", "Message rates and queues are bounded.", Scope::cluster, rule_from<Rate, &RuleSetup::servers>},
     // Servers and nodes
     {"READABLE", "Each server can decrypt all its variables.", Scope::region, rule_from<Readable, &RuleSetup::servers>},
-    {"EVALEND", "No evaluation stays blocked when there is capacity, or is pending at the end.", Scope::region,
-     rule_from<Woken, &RuleSetup::region>},
+    {"REST", "At rest, no duty of the leader has a command for any key, and scheduling any job gives an empty plan.",
+     Scope::region, [](RuleSetup& setup) { return make_rest(setup.region); }},
     {"SHARED", "Replicated objects eventually match the authoritative region.", Scope::region,
      rule_from<Shared, &RuleSetup::cluster, &RuleSetup::region>},
     {"IDENTITY", "A connected client has a valid identity.", Scope::region,
@@ -212,6 +212,7 @@ constexpr RuleRow cluster_rows[] = {
      rule_from<Recovered, &RuleSetup::scenario>},
     {"VIEW", "At the end, all servers know which members are alive."},
     {"COUNT", "At the end, counts are met."},
+    {"EVALEND", "At the end, no evaluation is pending, or blocked although there is capacity."},
     {"ORPHAN", "At the end, no task runs without its allocation."},
     {"LEFTOVER", "Finished allocations leave no container, cgroup, CSI mount, download, Consul token or socket."},
     {"CATALOG", "At the end, both providers list exactly the running services."},
@@ -237,8 +238,9 @@ constexpr RuleRow cluster_rows[] = {
 
 // Names from earlier releases, each with a rule that now makes its checks.
 constexpr std::pair<std::string_view, std::string_view> retired_names[] = {
-    {"CAP", "PLACE"},     {"CAP", "RESOURCES"},  {"COLLECT", "GARBAGE"}, {"DEADLINE", "DEPLOYMENT"},
-    {"DRAINED", "DRAIN"}, {"HEALTHY", "UPDATE"}, {"LAUNCH", "LAUNCHES"}, {"ROLLOUT", "UPDATE"},
+    {"CAP", "PLACE"},           {"CAP", "RESOURCES"},  {"COLLECT", "GARBAGE"},
+    {"DEADLINE", "DEPLOYMENT"}, {"DRAINED", "DRAIN"},  {"HEALTHY", "UPDATE"},
+    {"LAUNCH", "LAUNCHES"},     {"ROLLOUT", "UPDATE"}, {"EVALEND", "REST"},
 };
 
 }  // namespace

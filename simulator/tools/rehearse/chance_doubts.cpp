@@ -4,6 +4,7 @@
 #include <map>
 #include <vector>
 
+#include "core/model/running.hpp"
 #include "simulator/rules/jobs/room.hpp"
 #include "simulator/tools/rehearse/contention.hpp"
 #include "simulator/tools/rehearse/departures.hpp"
@@ -28,7 +29,7 @@ std::map<GroupKey, LatestChanges> latest_changes(const Capture& capture) {
       if (alloc.terminal()) group.change = std::max(group.change, task.finished_at);
     }
     group.change = std::max(group.change, started);
-    if (!alloc.serves()) continue;
+    if (!model::is_running(alloc)) continue;
     if (!alloc.unhealthy_checks.empty()) group.change = std::max(group.change, core::WallTime{alloc.modify_time});
     group.oldest_start = group.oldest_start.is_set() ? std::min(group.oldest_start, started) : started;
   }

@@ -10,6 +10,7 @@
 #include "core/describe/json.hpp"
 #include "core/jobspec/traits.hpp"
 #include "core/migration/record_kinds.hpp"
+#include "core/model/running.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/tools/rehearse/capture.hpp"
 #include "simulator/tools/rehearse/fields.hpp"
@@ -144,7 +145,7 @@ class ApiReader {
     std::vector<std::string> silent;
     bool uses_consul = false;
     for (model::Allocation& alloc : out_.allocs) {
-      if (!error_.empty() || !alloc.serves() || !answering.contains(alloc.node_id)) continue;
+      if (!error_.empty() || !model::is_running(alloc) || !answering.contains(alloc.node_id)) continue;
       const std::string provider = check_provider_of(alloc);
       uses_consul = uses_consul || provider == "consul";
       if (provider != "nomad" || !alloc.unhealthy_checks.empty()) continue;

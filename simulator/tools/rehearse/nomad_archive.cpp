@@ -11,6 +11,7 @@
 
 #include "agent/cli/json.hpp"
 #include "core/jobspec/nomad_form.hpp"
+#include "core/model/running.hpp"
 #include "core/server/archive/tar.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/tools/rehearse/stand_ins.hpp"
@@ -55,7 +56,7 @@ void infer_failing_checks(Capture& capture) {
   bool any_is_checked = false;
   for (model::Allocation& alloc : capture.allocs) {
     const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
-    if (!alloc.serves() || group == nullptr || !has_checks(*group)) continue;
+    if (!model::is_running(alloc) || group == nullptr || !has_checks(*group)) continue;
     any_is_checked = true;
     const bool is_watched = !alloc.deployment_id.empty() || alloc.deployment_status;
     if (is_watched && (!alloc.deployment_status || alloc.deployment_status->healthy != true))

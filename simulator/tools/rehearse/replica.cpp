@@ -9,6 +9,7 @@
 #include "core/describe/json.hpp"
 #include "core/model/device_use.hpp"
 #include "core/model/host_ports.hpp"
+#include "core/model/running.hpp"
 #include "core/model/serving.hpp"
 #include "core/state/schema.hpp"
 #include "simulator/scenario/plugins.hpp"
@@ -178,8 +179,9 @@ void count_in(model::TaskGroupSummary& summary, model::ClientStatus status) {
 
 void add_failing_checks(Replica& out, const Capture& capture) {
   for (const model::Allocation& alloc : capture.allocs) {
-    if (!alloc.serves() || std::ranges::all_of(alloc.unhealthy_checks,
-                                               [&](const auto& one) { return core::model::is_ignored(alloc, one); }))
+    if (!model::is_running(alloc) || std::ranges::all_of(alloc.unhealthy_checks, [&](const auto& one) {
+          return core::model::is_ignored(alloc, one);
+        }))
       continue;
     const GroupKey group{alloc.namespace_, alloc.job_id, alloc.task_group};
     out.failing.insert(alloc.id);
@@ -275,11 +277,11 @@ void add_allocs(Replica& out, const Capture& capture, Summaries& summaries) {
       count_in(summary->second.summary[real.task_group], alloc->client_status);
     if (real.terminal()) continue;
     ++out.live_allocs;
-    if (const model::TaskGroup* const group = real.serves() ? real.job->find_group(real.task_group) : nullptr)
+    if (const model::TaskGroup* const group = model::is_running(real) ? real.job->find_group(real.task_group) : nullptr)
       for (const model::Task& task : group->tasks)
         if (is_external_driver(task.driver)) out.known_configs.insert(config_text_of(task));
     if (is_batch(real.job->type)) out.started[real.id] = core::WallTime{real.create_time};
-    if (!is_batch(real.job->type) && real.serves() && !out.failing.contains(real.id) &&
+    if (!is_batch(real.job->type) && model::is_running(real) && !out.failing.contains(real.id) &&
         with_agent.contains(real.node_id))
       ++out.running[{real.namespace_, real.job_id, real.task_group}];
   }

@@ -54,7 +54,9 @@ Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit
     left_.push_back(plan.spare);
     levels_.push_back(static_cast<std::uint32_t>(scenario_.cluster.level));
     world_.add_node(plan.name, plan.ip, plan.machinery, [this, node](std::uint64_t seed) {
-      return std::make_unique<core::agent::Agent>(config_of(node), seed);
+      core::agent::Config config = config_of(node);
+      if (config.server) server_configs_[node] = *config.server;
+      return std::make_unique<core::agent::Agent>(std::move(config), seed);
     });
     if (plan.engine) world_.give_engine(node, *plan.engine);
     if (scenario_.cluster.mesh)

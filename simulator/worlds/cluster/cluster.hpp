@@ -68,6 +68,8 @@ class Cluster {
   /// Null while the node is down.
   const core::agent::Agent* agent(NodeId node) const;
   const core::server::Server* server(NodeId node) const;
+  /// What a server that is up was started with.
+  const core::server::Config& server_config(NodeId node) const { return server_configs_.at(node); }
   /// The server of the region that leads in the highest term, as far as those that are up know.
   std::optional<NodeId> leader(std::size_t region = 0) const;
   bool leads(NodeId node) const { return leader(region_of(node)) == node; }
@@ -121,6 +123,7 @@ class Cluster {
   std::unique_ptr<core::server::PureResults> pure_results_;
   std::map<std::string, NodeId, std::less<>> by_name_;
   std::vector<bool> left_;
+  std::map<NodeId, core::server::Config> server_configs_;
   std::set<NodeId> replaced_;
   std::set<NodeId> removed_;
   std::vector<bool> core_;  // by node; empty: all

@@ -77,6 +77,11 @@ void LoneLeader::wake() {
   turn([&](core::Now now, server::Effects& effects) { duties_->wake(now, effects); });
 }
 
+bool LoneLeader::is_idle() const {
+  const auto broker = duties_->get<server::Scheduling>().broker();
+  return log_.empty() && broker.ready + broker.waiting + broker.outstanding == 0;
+}
+
 void LoneLeader::request(core::api::Request request, std::function<void(const core::api::Answer&)> answered) {
   request.verified = true;
   core::api::Outcome outcome =

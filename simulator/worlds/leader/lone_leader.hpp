@@ -40,6 +40,9 @@ class LoneLeader final : private core::server::Leader {
 
   core::Instant deadline() const;
   void wake();
+  /// Whether all proposals are applied, and no evaluation or plan is under way.
+  bool is_idle() const;
+  std::uint64_t term() const { return term_; }
 
  private:
   struct Duties;

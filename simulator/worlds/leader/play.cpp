@@ -2,12 +2,14 @@
 // passed.
 #include <algorithm>
 #include <deque>
+#include <limits>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "core/state/watch.hpp"
 #include "simulator/drive/generated/steps.hpp"
+#include "simulator/rules/rest/rest.hpp"
 #include "simulator/worlds/leader/changes_text.hpp"
 #include "simulator/worlds/leader/history.hpp"
 #include "simulator/worlds/leader/model_client.hpp"
@@ -22,6 +24,7 @@ using namespace std::chrono_literals;
 using generated::Dice;
 
 constexpr core::Duration look_interval = 4s;
+constexpr core::Duration rest_interval = 500ms;
 constexpr core::Duration aftermath = 80s;  // how long checking continues after the last step
 constexpr std::uint64_t max_events = 2'000'000;
 
@@ -89,6 +92,17 @@ void draw_health(io_sim::Stream stream, generated::Mix& mix) {
     mix.without.emplace_back(step);
 }
 
+// Some histories have one service whose instances cannot always come back, and only steps that take instances away.
+bool draw_tight_fit(io_sim::Stream stream, generated::Mix& mix) {
+  if (stream.below(10) < 9 || !mix.types.empty()) return false;
+  mix.with.emplace_back("tight_fits");
+  mix.types = {"service"};
+  mix.jobs = 1;
+  for (const char* const step : {"stop", "purge", "lock", "preemption", "relabel", "scale", "revert"})
+    mix.without.emplace_back(step);
+  return true;
+}
+
 // In some histories the nodes have devices, and in half of those an external driver is used and plugins fail.
 void draw_plugins(io_sim::Stream stream, generated::Mix& mix) {
   const std::uint64_t kind = stream.below(12);
@@ -106,11 +120,12 @@ class Play final : private promises::Hosts {
   Play(io_sim::Choices& choices, std::size_t max_steps, generated::Mix mix, Telling telling)
       : steps_(worlds::draw_steps(choices, max_steps)),
         setup_(choices.stream("cluster")),
+        config_(setup_.config()),
         mix_(std::move(mix)),
         telling_(telling),
         rng_(setup_.seed),
         promises_(setup_.terms(), *this),
-        leader_(agenda_, setup_.config(), rng_.fork(), setup_.slowness,
+        leader_(agenda_, config_, rng_.fork(), setup_.slowness,
                 [this](const auto& command, const auto& result) { applied(command, result); }) {
     if (choices.stream("handovers").below(4) == 3) mix_.with.emplace_back("handovers");
     if (choices.stream("rebalance").below(6) == 5) mix_.with.emplace_back("rebalance");
@@ -119,7 +134,7 @@ class Play final : private promises::Hosts {
     draw_plugins(choices.stream("focus", "plugins"), mix_);
     if (mix_.has("gates")) {
       mix_.jobs = 4;
-    } else {
+    } else if (!draw_tight_fit(choices.stream("focus", "tight_fit"), mix_)) {
       draw_health(choices.stream("focus", "health"), mix_);
       draw_focus(choices.stream("focus"), mix_);
     }
@@ -140,7 +155,7 @@ class Play final : private promises::Hosts {
       pass(2s);
       for (io_sim::Stream& step : steps_) take_step(step);
       pass(aftermath);
-      out_.broken = promises_.broken();
+      if (!out_.broken) out_.broken = promises_.broken();
     } catch (const core::base::CheckFailed& failed) {
       out_.broken = promises::Broken{"CHECK", failed.what()};
     }
@@ -165,8 +180,10 @@ class Play final : private promises::Hosts {
 
   void pass(core::Duration time) {
     const core::Instant end = agenda_.instant() + time;
-    while (!promises_.broken()) {
+    while (!has_failed()) {
       const core::Instant wake_at = leader_.deadline();
+      look_at_rest(std::min({wake_at, agenda_.next(), end}));
+      if (has_failed()) return;
       if (std::min(wake_at, agenda_.next()) > end) return agenda_.pass_until(end);
       core::check(++events_ < max_events, "the servers must become idle between steps");
       if (agenda_.next() <= wake_at) {
@@ -175,6 +192,23 @@ class Play final : private promises::Hosts {
         agenda_.pass_until(wake_at);
         leader_.wake();
       }
+    }
+  }
+
+  bool has_failed() const { return out_.broken || promises_.broken(); }
+
+  // Nothing happens before `next_event`. The looks are not on the agenda, where they would cost more than REST does.
+  void look_at_rest(core::Instant next_event) {
+    for (; rest_at_ < next_event && !out_.broken; rest_at_ = rest_at_ + rest_interval) {
+      agenda_.pass_until(rest_at_);
+      if (auto wrong = rest_.look({.state = leader_.state(),
+                                   .config = config_,
+                                   .now = agenda_.now(),
+                                   .term = leader_.term(),
+                                   .level = std::numeric_limits<std::uint32_t>::max(),
+                                   .is_idle = leader_.is_idle(),
+                                   .calls_others = false}))
+        out_.broken = promises::Broken{"REST", std::move(*wrong)};
     }
   }
 
@@ -189,6 +223,7 @@ class Play final : private promises::Hosts {
     out_.placed += state.alloc_count() - std::min(state.alloc_count(), promises_.state().alloc_count());
     if (telling_ == Telling::everything)
       for (const std::string& line : changes_text(promises_.state(), state, result)) tell("    " + line);
+    rest_.committed(command, promises_.state());
     promises_.applied(agenda_.now().wall, command, result, state);
     if (std::ranges::find(result.touched, core::state::Table::allocs, &core::state::Touched::table) ==
         result.touched.end())
@@ -199,7 +234,7 @@ class Play final : private promises::Hosts {
   }
 
   void take_step(io_sim::Stream& stream) {
-    if (promises_.broken()) return;
+    if (has_failed()) return;
     const auto reader = [&](std::uint64_t bound) { return stream.below(bound); };
     Dice dice(reader);
     const auto pause = dice.one_of<core::Duration>({16s, 16s, 6s, 6s, 2s, 300ms, 0s, 40s});
@@ -270,12 +305,15 @@ class Play final : private promises::Hosts {
 
   std::vector<io_sim::Stream> steps_;
   const Setup setup_;
+  const core::server::Config config_;
   generated::Mix mix_;
   const Telling telling_;
   Played out_;
   core::Rng rng_;
   Agenda agenda_;
   promises::Promises promises_;
+  checkers::Rest rest_;
+  core::Instant rest_at_;  // its next look
   LoneLeader leader_;
   std::deque<ModelClient> clients_;
   generated::Desk desk_;

@@ -1,1 +1,2 @@
-nomad_test(tests_simulator_quick simulator/quick LINK simulator_quick)
+nomad_test(tests_simulator_quick simulator/quick LINK simulator_quick simulator_rest)
+target_sources(tests_simulator_quick PRIVATE ${CMAKE_CURRENT_SOURCE_DIR}/core/scheduler/world.cpp)
