@@ -63,9 +63,4 @@ BlockedEvals::Eval BlockedEvals::untrack(const std::string& namespace_, const st
   return found ? found.mapped() : nullptr;
 }
 
-void BlockedEvals::flush() {
-  by_job_.clear();
-  changed_at_.clear();
-}
-
 }  // namespace core::server
