@@ -35,6 +35,11 @@ bool is_absent(Roster::Condition condition) {
   return condition == Roster::Condition::failed || condition == Roster::Condition::unreachable;
 }
 
+bool is_failed_half_of_pair(const state::State& state, const model::Allocation& alloc) {
+  const auto old = alloc.terminal() && alloc.handover ? state.alloc(alloc.handover->from) : nullptr;
+  return old != nullptr && model::is_taking_over(alloc, *old);
+}
+
 // Whether the allocation, or one that it was rescheduled for, failed during its turn to restart.
 bool has_failed_in_turn(const state::State& state, const model::Allocation& alloc) {
   const auto had_turn = [&](const model::RescheduleEvent& event) {
@@ -158,10 +163,14 @@ bool Roster::is_awaited(const Absence& absence) const {
 }
 
 void Roster::look_at_absences() {
+  // An update's pair counts against `max_parallel` while it is open, even if the replacement has failed.
+  const auto has_left = [&](const Instance& one) {
+    if (one.condition == Condition::incoming) return !model::is_reachable(view_.state.node(one.alloc->node_id).get());
+    return is_absent(one.condition) && !(policy_.tries_version && is_failed_half_of_pair(view_.state, *one.alloc));
+  };
   AllocList present, absent, others;
   for (const auto& [id, one] : instances()) {
-    const bool is_gone = is_absent(one.condition) || (one.condition == Condition::incoming &&
-                                                      !model::is_reachable(view_.state.node(one.alloc->node_id).get()));
+    const bool is_gone = has_left(one);
     if (!one.is_extra || !is_gone) (one.is_extra ? others : is_gone ? absent : present).push_back(one.alloc);
   }
   absences_.emplace(view_.state, view_.job, view_.group, present, absent, others);
@@ -287,7 +296,7 @@ AllocList Roster::take_some(AllocList candidates) {
   const auto lacks_room = [&](const model::Allocation& alloc) {
     const auto found = instances().find(alloc.id);
     if (!policy_.tries_version || unhealthy_ != nullptr || found == instances().end() ||
-        !is_absent(found->second.condition))
+        !is_absent(found->second.condition) || is_failed_half_of_pair(view_.state, alloc))
       return false;
     if (!absences_) look_at_absences();
     return absences_->room() != Room::possible;

@@ -84,7 +84,10 @@ std::optional<std::string> endless_wait(const state::State& state, const model::
       return next != nullptr && model::is_taking_over(*next, *one) && can_recover(state, *next);
     };
     const bool is_moving = awaited != nullptr && awaited->is_migrating();
+    const auto next = is_moving ? state.alloc(awaited->next_allocation) : nullptr;
     if (excused("the change has harmed an instance", kind == unhealthy) ||
+        excused("an allocation stays until its replacement works",
+                next != nullptr && model::is_taking_over(*next, *awaited)) ||
         excused("a drain keeps what has no node to go to",
                 kind == no_node || (is_moving && (group.count == 1 || !has_node(state, job, group, *awaited)))) ||
         excused("a handover is about to free room", std::ranges::any_of(all, is_handing_over)) ||

@@ -139,6 +139,9 @@ TEST_F(LeaderGrowth, AWriteCostsTheSameBesideMoreJobsDrainsAndDeployments) {
       add_job(world, "job-" + std::to_string(number), 2, model::DeploymentStatus::running, node);
       world.apply(state::DrainNode{.node_id = node, .drain = model::DrainStrategy{}, .meta = {}});
     }
+    // A drain looks at each node when an instance is absent (core/scheduler/absences.hpp), so their number is fixed.
+    for (int number = jobs; std::is_same_v<Duty, server::Drains> && number < 200; ++number)
+      world.add(make_node("n" + std::to_string(number)));
     const auto settle = [&] {
       while (bench.duty.deadline() <= bench.now().instant + 1s) {
         bench.wait(1s);
