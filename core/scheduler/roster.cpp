@@ -346,9 +346,9 @@ Roster::Obstacle Roster::obstacle_for(const model::Allocation& alloc) {
     if ((is_at_limit && !is_absence_under_way) || !is_awaited(absence)) continue;
     std::string name = model::alloc_name(view_.job.id, view_.group.name, absence.index);
     const bool is_live = absence.alloc != nullptr && !absence.alloc->terminal();
-    const auto kind = absence.can_come() ? (is_live ? not_serving : missing)
-                      : absence.reason == Absence::Reason::failed && !policy_.keeps_count ? unhealthy
-                                                                                          : no_node;
+    auto kind = is_live ? not_serving : missing;
+    if (absence.reason == Absence::Reason::failed) kind = unhealthy;
+    if (absence.reason == Absence::Reason::no_node || (policy_.keeps_count && !absence.can_come())) kind = no_node;
     const std::string where = view_.job.is_per_node() ? " on " + absence.alloc->node_name : "";
     consider(
         {kind, is_live ? absence.alloc : nullptr, fmt::format("{}{} {}", name, where, text_of_absence(absence)), name});

@@ -83,13 +83,17 @@ std::optional<std::string> endless_wait(const state::State& state, const model::
       const auto next = state.alloc(one->next_allocation);
       return next != nullptr && model::is_taking_over(*next, *one) && can_recover(state, *next);
     };
+    const auto is_serving = [&](const model::Allocation* one) {
+      return model::is_serving(*one, state.node(one->node_id).get());
+    };
     const bool is_moving = awaited != nullptr && awaited->is_migrating();
     const auto next = is_moving ? state.alloc(awaited->next_allocation) : nullptr;
     if (excused("the change has harmed an instance", kind == unhealthy) ||
         excused("an allocation stays until its replacement works",
                 next != nullptr && model::is_taking_over(*next, *awaited)) ||
-        excused("a drain keeps what has no node to go to",
-                kind == no_node || (is_moving && (group.count == 1 || !has_node(state, job, group, *awaited)))) ||
+        excused("a drain keeps the last instance, and what has no node to go to",
+                (kind == no_node || is_moving) && (std::ranges::count_if(groups[group.name], is_serving) <= 1 ||
+                                                   !has_node(state, job, group, *wait.alloc))) ||
         excused("a handover is about to free room", std::ranges::any_of(all, is_handing_over)) ||
         excused("an instance waits for its volume", !group.volumes.empty()) ||
         excused("the job is held", state::is_held(state, job)))
