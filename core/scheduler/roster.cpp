@@ -228,6 +228,7 @@ bool Roster::starts_first(const model::Allocation& alloc) {
 
 // Instances that cannot come can lower the floor to nothing. The last one is then taken only if it is likely to return.
 std::optional<Roster::Obstacle> Roster::reason_to_keep_last(const model::Allocation& alloc) {
+  if (is_unpromoted_canary(view_.state, alloc)) return std::nullopt;
   if (alloc.index() >= wanted_ && !view_.job.is_per_node())
     return Obstacle{Obstacle::Kind::no_node, nullptr, fmt::format("{} is the last instance that serves", alloc.name),
                     alloc.name};

@@ -93,7 +93,8 @@ class Overlap final : public Promise {
       const Group group = group_in(then, *old);
       return group.is_wanted() && group.count() > 1 && may_lack_own_room(then, group, true);
     };
-    if ((next == nullptr || next->terminal()) && (lacks_room(state) || lacks_room(change.after))) return true;
+    const Alloc later = next != nullptr ? change.after.alloc(next->id) : nullptr;
+    if ((later == nullptr || later->terminal()) && (lacks_room(state) || lacks_room(change.after))) return true;
     const auto drain = state.node(old->node_id)->drain_strategy;
     return (drain && drain->is_over(now + terms_.clock_error)) || old->desired_transition.no_shutdown_delay == true ||
            (next != nullptr && health_of(*next) == false && !is_reported_serving(state, *old));

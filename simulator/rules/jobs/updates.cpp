@@ -90,7 +90,7 @@ class Updates final : public Promise {
   // Counts the stops, whether or not their replacements were placed.
   static Wrong judge_availability(const Change& change, const State& state, const Group& group) {
     if (group.spec == nullptr || !rolls(*group.job, *group.spec)) return std::nullopt;
-    std::int32_t stopped = 0, healthy_stopped = 0, not_healthy = 0, silent = 0;
+    std::int32_t stopped = 0, healthy_stopped = 0, not_healthy = 0, away_or_extra = 0;
     for (const Alloc& alloc : group.allocs) {
       const Alloc later = change.after.alloc(alloc->id);
       if (later == nullptr || alloc->terminal() || is_canary(*alloc) || is_migrating(*alloc) ||
@@ -105,7 +105,7 @@ class Updates final : public Promise {
       const bool is_healthy = alloc->client_status == model::ClientStatus::running &&
                               health_of(*alloc).value_or(alloc->deployment_id.empty());
       stopped += is_stopped ? 1 : 0;
-      silent += !is_healthy && !is_on_ready_node(state, *alloc) ? 1 : 0;
+      away_or_extra += !is_healthy && (!is_on_ready_node(state, *alloc) || alloc->index() >= group.count()) ? 1 : 0;
       // A canary of a system job replaces an allocation. It does not wait for allocations on nodes that had none.
       const Alloc next = is_stopped ? change.after.alloc(later->next_allocation) : nullptr;
       const bool is_for_canary = is_per_node(*group.job) && next != nullptr && is_canary(*next);
@@ -116,8 +116,8 @@ class Updates final : public Promise {
     }
     const std::int32_t limit = group.spec->update->max_parallel;
     if (healthy_stopped + not_healthy > limit)
-      not_healthy -=
-          std::min<std::int32_t>(silent, static_cast<std::int32_t>(given_up(change, state, group, false).instances));
+      not_healthy -= std::min<std::int32_t>(away_or_extra,
+                                            static_cast<std::int32_t>(given_up(change, state, group, false).instances));
     if (stopped <= limit && (healthy_stopped == 0 || healthy_stopped + not_healthy <= limit)) return std::nullopt;
     return fmt::format(
         "an update stops {} allocations of {}, {} of them healthy, while {} are not healthy; max_parallel is {}",

@@ -9,6 +9,7 @@
 #include "core/scheduler/disconnect.hpp"
 #include "core/scheduler/scheduler.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
+#include "core/state/arrivals.hpp"
 #include "core/state/holds.hpp"
 #include "simulator/rules/judging.hpp"
 
@@ -96,7 +97,7 @@ std::optional<std::string> endless_wait(const state::State& state, const model::
                                                    !has_node(state, job, group, *wait.alloc))) ||
         excused("a handover is about to free room", std::ranges::any_of(all, is_handing_over)) ||
         excused("an instance waits for its volume", !group.volumes.empty()) ||
-        excused("the job is held", state::is_held(state, job)))
+        excused("the job is held", state::is_held(state, job) || state::awaited_alloc_of(state, job) != nullptr))
       continue;
     if (!goes_on_alone(state, job, awaited, end_of_delays(state, groups[group.name], wall)))
       return fmt::format("job {} waits for {}, which cannot come: {}", job.id, instance, wait.text);
