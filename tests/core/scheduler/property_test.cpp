@@ -193,6 +193,10 @@ RC_GTEST_PROP(SchedulerProperty, ReachesTheCountWithEveryNameOnceWhenThereIsRoom
   job.task_groups[0].tasks[0].env["FRESH"] = "yes";  // so that what a batch has done before does not count
   const auto eval = world.run(job);
   RC_ASSERT(eval.failed_tg_allocs.empty());
+  // An allocation above the count stands in until the lower ones serve.
+  for (const auto& alloc : world.live("job0"))
+    if (alloc->client_status == model::ClientStatus::pending) world.report(alloc->id, model::ClientStatus::running);
+  world.process(world.new_eval("job0", model::EvalTrigger::node_update));
   std::vector<std::string> wanted;
   for (int i = 0; i < *job.task_groups[0].count; ++i) wanted.push_back(model::alloc_name("job0", "web", i));
   auto found = world.live_names("job0");
