@@ -64,6 +64,10 @@ void Absences::find_in_service_job(const AllocList& present, const AllocList& ab
     if (const auto one = newest.find(alloc->index()); one != newest.end())
       if (one->second == nullptr || one->second->create_index < alloc->create_index) one->second = alloc;
 
+  bool is_blocked = false;
+  state_.evals_of_job(job_.namespace_, job_.id, [&](const state::Ref<model::Evaluation>& one) {
+    return !(is_blocked = one->status == model::EvalStatus::blocked);
+  });
   const AllocList allocs = allocs_by_group(state_, job_)[group_.name];
   const Progress progress(rollout.current_id(), allocs);
   // The time of the last write stands for now. A later time only brings a replacement closer.
@@ -85,6 +89,8 @@ void Absences::find_in_service_job(const AllocList& present, const AllocList& ab
       absence.reason = held;
     const bool is_back =
         alloc != nullptr && !alloc->terminal() && model::is_reachable(state_.node(alloc->node_id).get());
+    // Only a blocked evaluation makes the leader follow the other nodes. Without one, the delay's end decides.
+    if (absence.reason == delayed && !is_blocked) continue;
     if (absence.can_come() && !is_back && room() != Room::possible)
       absence.reason = room() == Room::own_job ? own_job : no_node;
   }

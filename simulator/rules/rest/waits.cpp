@@ -48,7 +48,15 @@ bool goes_on_alone(state::State copy, const model::Job& job, const model::Alloca
   copy.apply(copy.index() + 1, state::Command(std::move(ends)));
   core::Rng rng(copy.index());
   const model::Evaluation eval = core::server::evaluation_of(job, model::EvalTrigger::node_update, {{}, wall}, rng);
-  const model::Plan plan = scheduler::plan(copy, eval, rng, wall, {}).plan;
+  const scheduler::Scheduled scheduled = scheduler::plan(copy, eval, rng, wall, {});
+  const model::Plan& plan = scheduled.plan;
+  // The first attempt to place it ends the wait too: the roster then gives it up.
+  bool was_tried = false;
+  copy.evals_of_job(job.namespace_, job.id, [&](const state::Ref<model::Evaluation>& one) {
+    return !(was_tried = one->status == model::EvalStatus::blocked);
+  });
+  if (excused("its placement has not been tried yet", !was_tried && !scheduled.eval.failed_tg_allocs.empty()))
+    return true;
   return std::ranges::count(plan.placements, 0U, &model::Allocation::create_index) > 0 ||
          (awaited != nullptr && std::ranges::count(plan.stops, awaited->id, &model::AllocStop::alloc_id) > 0);
 }

@@ -134,6 +134,16 @@ TEST_F(AbsentInstance, ThatHasFailedAndLostItsRoomDoesNotUseUpAnUpdatesMaxParall
   EXPECT_EQ(world.evals(model::EvalStatus::blocked).size(), 1U);
 }
 
+TEST_F(AbsentInstance, ThatLosesItsRoomDuringItsDelayIsGivenUpAtTheEnd) {
+  start(with_port(service(3, "a")));
+  const Alloc failed = instance(0);
+  crash(failed->id);
+  begin_drain(failed->node_id);
+  EXPECT_EQ(answer(Purpose::migration, 1), "web.web[0] has failed and waits to be rescheduled");
+  pass_time(1min);
+  EXPECT_EQ(answer(Purpose::migration, 1), "granted");
+}
+
 TEST_F(AbsentInstance, DoesNotKeepAnotherFromItsOwnRoom) {
   start(starting_first(with_port(service(3, "a"))));
   const Alloc failed = instance(0);
