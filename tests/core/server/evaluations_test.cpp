@@ -163,16 +163,6 @@ TEST_F(Evaluations, ASystemJobReachesANodeThatGotReadyWhileItWasRegistered) {
   EXPECT_EQ(proposed(), 0U) << "the node has the job";
 }
 
-TEST_F(Evaluations, ASysbatchJobStopsWaitingForRoomOnAnIneligibleNode) {
-  model::Job job = job_of("sysbatch");
-  job.task_groups[0].tasks[0].resources->memory_mb = 100'000;
-  world.run(job);
-  ASSERT_EQ(world.state.job("default", "job")->status, model::JobStatus::pending);
-  bench.apply(state::UpdateNodeEligibility{"n0", model::Eligibility::ineligible, {}, {}, world.now});
-  run_proposed();
-  EXPECT_EQ(world.state.job("default", "job")->status, model::JobStatus::dead);
-}
-
 TEST_F(Evaluations, AllocationsOfACollectedNodeBecomeLostAlsoUnderTheNextLeader) {
   world.run(job_of("system"));
   world.set_status("n0", model::NodeStatus::down);

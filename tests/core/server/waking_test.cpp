@@ -38,6 +38,18 @@ TEST_F(Waking, ANodeThatClosesWakesABlockedJob) {
   EXPECT_TRUE(is_woken());
 }
 
+TEST_F(Waking, ASysbatchJobStopsWaitingForRoomOnAnIneligibleNode) {
+  world.set_status("n1", model::NodeStatus::down);
+  job = make_job("job", 1);
+  job.type = "sysbatch";
+  job.task_groups[0].tasks[0].resources->memory_mb = 100'000;
+  block();
+  bench.apply(state::UpdateNodeEligibility{"n0", model::Eligibility::ineligible, {}, {}, world.now});
+  ASSERT_TRUE(is_woken());
+  world.process(*world.evals(model::EvalStatus::blocked).at(0));
+  EXPECT_EQ(world.state.job("default", "job")->status, model::JobStatus::dead);
+}
+
 TEST_F(Waking, APurgedNodeWakesABlockedJob) {
   block();
   bench.apply(state::DeregisterNodes{{"n1"}, {}, world.now});

@@ -58,12 +58,6 @@ void jobs_that_follow_nodes(const state::State& state, base::FunctionRef<void(st
     if (follows_nodes(*it->value)) visit(it->key);
 }
 
-bool waits_for_room(const state::State& state, const model::Job& job) {
-  const auto summary = state.job_summary(job.namespace_, job.id);
-  return summary != nullptr &&
-         std::ranges::any_of(summary->summary, [](const auto& group) { return group.second.queued > 0; });
-}
-
 // An allocation of the current version that has ended by itself still counts, so that a failure causes no loop.
 bool lacks_group(const model::Job& job, const JobAllocs& on_node, const model::Node& node) {
   if (!scheduler::wants_pool(job, node.node_pool) || !scheduler::wants_datacenter(job, node.datacenter)) return false;
@@ -85,13 +79,9 @@ state::Ref<model::Node> unseen_node(const state::State& state, const model::Job&
     return nullptr;
   std::map<std::string_view, JobAllocs> by_node;
   for (const model::Allocation* const alloc : allocs) by_node[alloc->node_id].push_back(alloc);
-  const bool waits = waits_for_room(state, job);
   state::Ref<model::Node> found;
   state.nodes("", [&](const state::Ref<model::Node>& node) {
-    // A new node is not ready either, but no job can have waited for it.
-    if (node->modify_index > seen &&
-        (node->ready() ? lacks_group(job, by_node[node->id], *node) : waits && node->create_index <= seen))
-      found = node;
+    if (node->modify_index > seen && node->ready() && lacks_group(job, by_node[node->id], *node)) found = node;
     return found == nullptr;
   });
   return found;

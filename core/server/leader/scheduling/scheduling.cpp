@@ -104,12 +104,11 @@ void Scheduling::add_metrics(std::vector<base::Metric>& out) const {
 
 void Scheduling::look_again_after(Now now, const state::Command& command) {
   if (may_free_volumes(leader_.state(), command)) look_again_at_blocked(now);
-  // With preemption, a job may fit a node that lacks free capacity. And a node that is purged, or registers with other
-  // properties, may have left a class that a job waits for.
+  // With preemption, a job may fit a node that lacks free capacity. And a node that registers with other properties
+  // may have left a class that a job waits for.
   const auto* const set = base::get_if<state::SetSchedulerConfig>(&command);
   const auto* const registered = base::get_if<state::RegisterNode>(&command);
-  if (set != nullptr || (registered != nullptr && registered->node.status == model::NodeStatus::ready) ||
-      base::holds_alternative<state::DeregisterNodes>(command))
+  if (set != nullptr || (registered != nullptr && registered->node.status == model::NodeStatus::ready))
     run_again(now, blocked_.unblock("", leader_.state().index()));
   if (set != nullptr && set->config.preemption_config.batch_scheduler_enabled)
     for (const auto& eval : backlog_.evals()) look_again_at_job(now, eval->namespace_, eval->job_id);

@@ -58,19 +58,13 @@ std::optional<EvalBroker::Delivery> Scheduling::dequeue(Now now) {
   return broker_.dequeue(now, leader_.config().schedulers);
 }
 
-// Room that appeared under the leader before woke evaluations in its memory alone. Those it did not come to are still
-// blocked in the state, and nothing would wake them again: each that may use a node that is there is looked at once
-// more.
+// The previous leader woke evaluations only in its memory, so a new one runs all that are blocked once more.
 void Scheduling::look_again_at_blocked(Now now) {
-  std::set<std::string> classes;
   leader_.state().nodes("", [&](const state::Ref<model::Node>& node) {
-    if (!node->ready()) return true;
-    classes.insert(class_to_wake(*node));
-    backlog_.capacity_changed(leader_.state(), node->id);
+    if (node->ready()) backlog_.capacity_changed(leader_.state(), node->id);
     return true;
   });
-  for (const std::string& computed_class : classes)
-    run_again(now, blocked_.unblock(computed_class, leader_.state().index()));
+  run_again(now, blocked_.unblock("", leader_.state().index()));
 }
 
 void Scheduling::look_again_at_job(Now now, const std::string& namespace_, const std::string& job_id) {
@@ -95,7 +89,8 @@ void Scheduling::capacity_changed(Now now, const std::string& node_id) {
 // A node that closes matters too: a job may have kept an allocation on a draining node only to wait for room there.
 void Scheduling::node_changed(Now now, const std::string& node_id) {
   const auto node = leader_.state().node(node_id);
-  if (!node || node->status == model::NodeStatus::initializing) return;
+  if (node == nullptr) return run_again(now, blocked_.unblock("", leader_.state().index()));
+  if (node->status == model::NodeStatus::initializing) return;
   if (node->ready()) backlog_.capacity_changed(leader_.state(), node_id);
   run_again(now, blocked_.unblock(class_to_wake(*node), leader_.state().index()));
 }
