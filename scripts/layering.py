@@ -114,7 +114,8 @@ FOR_RULES = ["core/crypto", "core/describe", "core/gossip/gossip.hpp", "core/key
 ALLOWED |= {"simulator": FOR_THE_SIMULATOR, "simulator/rules": FOR_RULES, "simulator/rules/api": ["core/crypto"],
             "simulator/rules/jobs": ["core/describe", "core/model", "core/state", "core/world"],
             # REST is the exception: it judges whether that code was called.
-            "simulator/rules/rest": ["core/describe", "core/model", "core/scheduler", "core/server", "core/state"]}
+            "simulator/rules/rest": ["core/api/overview/waits.hpp", "core/describe", "core/model", "core/scheduler",
+                                     "core/server", "core/state"]}
 OURS = re.compile(r'^\s*#include "((?:core|io-real|io-sim|simulator|agent|tests)/[^"]+)"')
 
 

@@ -105,7 +105,7 @@ TEST(KnownBugs, EachInvariantFallsByOne) {
                                       fmt::join(mutants::bugs_hunted_in(Suite::short_bench), ",")));
   EXPECT_EQ(bench.code, 0) << bench.text;
   for (const char* invariant : {"MONO", "COMPLETE", "ELECT", "STEADY", "HEAL", "SMSAFE", "IMMUTABLE", "QUORUM", "LIN",
-                                "STATEHASH", "LOGMATCH", "PLACE", "EVALEND", "DURABLE"})
+                                "STATEHASH", "LOGMATCH", "PLACE", "REST", "DURABLE"})
     EXPECT_NE(bench.text.find(invariant), std::string::npos) << "nothing made " << invariant << " fall\n" << bench.text;
 }
 

@@ -82,6 +82,10 @@ bool is_excused(const server::Leader& leader, core::Duration still_for, const co
   // It cannot tell since when an instance has been empty. The job's plan shows whether an evaluation is needed.
   if constexpr (std::same_as<Duty, server::Deployments>)
     return excused("a new leader evaluates a deployment once more", only_evaluations_of(command) != nullptr);
+  // Nor can it tell since when a node has been gone.
+  if constexpr (std::same_as<Duty, server::OwedEvaluations>)
+    return excused("a new leader evaluates a deleted node's jobs once more",
+                   leader.state().node(only_evaluations_of(command)->front().node_id) == nullptr);
   if constexpr (std::same_as<Duty, server::RollingRestarts>)
     return excused("a rolling restart watches an allocation for min_healthy_time",
                    still_for <= longest_min_healthy_time(leader.state(), command));

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/state/watch.hpp"
+#include "simulator/drive/generated/stalls.hpp"
 #include "simulator/drive/generated/steps.hpp"
 #include "simulator/rules/rest/rest.hpp"
 #include "simulator/worlds/leader/changes_text.hpp"
@@ -138,6 +139,7 @@ class Play final : private promises::Hosts {
       draw_health(choices.stream("focus", "health"), mix_);
       draw_focus(choices.stream("focus"), mix_);
     }
+    if (mix_.has("stalls")) stall_ = choices.stream("focus", "stall").below(generated::stall_count());
     for (std::size_t i = 0; i < setup_.nodes; ++i) {
       core::model::Node node = plain_node(i);
       if (setup_.nodes_differ) tell(fmt::format("{}: {}", node.name, vary(node, rng_)));
@@ -238,7 +240,10 @@ class Play final : private promises::Hosts {
     const auto reader = [&](std::uint64_t bound) { return stream.below(bound); };
     Dice dice(reader);
     const auto pause = dice.one_of<core::Duration>({16s, 16s, 6s, 6s, 2s, 300ms, 0s, 40s});
-    const generated::Step step = generated::draw_step(dice, mix_, leader_.state(), desk_);
+    auto opening =
+        stall_ ? generated::stall_step(*stall_, steps_taken_++, dice, mix_, leader_.state(), desk_) : std::nullopt;
+    const generated::Step step =
+        opening ? std::move(*opening) : generated::draw_step(dice, mix_, leader_.state(), desk_);
     tell(step.text);
     core::base::visit([this](const auto& action) { carry_out(action); }, step.action);
     pass(pause);
@@ -317,6 +322,8 @@ class Play final : private promises::Hosts {
   LoneLeader leader_;
   std::deque<ModelClient> clients_;
   generated::Desk desk_;
+  std::optional<std::size_t> stall_;  // the opening that the history begins with
+  std::size_t steps_taken_ = 0;
   bool has_new_leader_ = true;
   std::uint64_t events_ = 0;
 };

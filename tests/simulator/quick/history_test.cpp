@@ -57,6 +57,16 @@ TEST(Histories, KeepEveryPromiseWithDependenciesLimitsAndQueues) {
     ASSERT_EQ(failure_of(draw_history(seed, 2 * max_steps), mix), "") << "seed " << seed;
 }
 
+TEST(Histories, KeepEveryPromiseAfterEachStall) {
+  generated::Mix mix;
+  mix.with = {"stalls"};
+  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+    io_sim::Choices choices(seed);
+    const Played played = play(choices, max_steps, mix, Telling::steps);
+    ASSERT_FALSE(played.broken) << "seed " << seed << "\n" << played.story;
+  }
+}
+
 TEST(Histories, BatchWorkStaysDrainedIfTheDrainIsCancelledDuringItsPlan) {
   EXPECT_EQ(failure_of(draw_history(91000192, max_steps)), "");
 }
