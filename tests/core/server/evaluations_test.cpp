@@ -227,7 +227,7 @@ TEST(BlockedEvaluation, LeavesNothingQueuedWhenItIsCanceledLate) {
   world.run(make_job("job", 1));
   world.process(*world.evals(model::EvalStatus::blocked).at(0));
   ASSERT_EQ(world.state.job_summary("default", "job")->summary.at("web").queued, 1);
-  bench.begin();
+  bench.apply(state::UpdateEvals{{*world.evals(model::EvalStatus::blocked).at(0)}, world.now});
   const model::Evaluation stop = world.new_eval("job", EvalTrigger::job_deregister);
   bench.apply(state::DeregisterJob{"default", "job", false, stop, world.now});
   world.process(stop);
