@@ -79,9 +79,14 @@ state::Ref<model::Node> unseen_node(const state::State& state, const model::Job&
     return nullptr;
   std::map<std::string_view, JobAllocs> by_node;
   for (const model::Allocation* const alloc : allocs) by_node[alloc->node_id].push_back(alloc);
+  const auto holds_up_deployment = [&](const model::Allocation* alloc) {
+    return alloc->client_terminal() && state.shortlists().active_deployments().contains(alloc->deployment_id);
+  };
   state::Ref<model::Node> found;
   state.nodes("", [&](const state::Ref<model::Node>& node) {
-    if (node->modify_index > seen && node->ready() && lacks_group(job, by_node[node->id], *node)) found = node;
+    if (node->modify_index <= seen) return true;
+    const JobAllocs& here = by_node[node->id];
+    if (node->ready() ? lacks_group(job, here, *node) : std::ranges::any_of(here, holds_up_deployment)) found = node;
     return found == nullptr;
   });
   return found;

@@ -6,7 +6,7 @@
 //
 // - an allocation on a node that is gone or silent, which must become lost or unknown;
 // - the end of a sysbatch allocation's `lost_after`;
-// - a node that could run a system or sysbatch job and lacks it;
+// - a node that could run a system or sysbatch job and lacks it, or has closed after it failed there in a deployment;
 // - a change of an allocation or its node, if the job has stand-ins (scheduler/scale_in.hpp).
 #pragma once
 

@@ -86,13 +86,14 @@ void Scheduling::capacity_changed(Now now, const std::string& node_id) {
   run_again(now, blocked_.unblock(node->computed_class, leader_.state().index()));
 }
 
-// A node that closes matters too: a job may have kept an allocation on a draining node only to wait for room there.
+// A node that closes matters too, whatever its class: a job may have kept an allocation on a draining node only to
+// wait for room there, or it was the last with Consul.
 void Scheduling::node_changed(Now now, const std::string& node_id) {
   const auto node = leader_.state().node(node_id);
-  if (node == nullptr) return run_again(now, blocked_.unblock("", leader_.state().index()));
-  if (node->status == model::NodeStatus::initializing) return;
-  if (node->ready()) backlog_.capacity_changed(leader_.state(), node_id);
-  run_again(now, blocked_.unblock(class_to_wake(*node), leader_.state().index()));
+  if (node != nullptr && node->status == model::NodeStatus::initializing) return;
+  const bool is_open = node != nullptr && node->ready();
+  if (is_open) backlog_.capacity_changed(leader_.state(), node_id);
+  run_again(now, blocked_.unblock(is_open ? class_to_wake(*node) : "", leader_.state().index()));
 }
 
 // Those that are still blocked: the state cancels some by itself, when a later one of their job was dealt with.
