@@ -1,6 +1,6 @@
 // HANDOVER: a stopping allocation holds its memory until its tasks have exited, and its replacement starts only after
-// that. Neither rule applies if the allocation's node was unresponsive, because the servers cannot wait for such a
-// node. For an impaired node, they wait only as long as a stop takes.
+// that. Neither rule applies if the allocation's node was unresponsive or purged, because the servers cannot wait for
+// such a node. For an impaired node, they wait only as long as a stop takes.
 
 #include <algorithm>
 
@@ -43,7 +43,8 @@ class Handover final : public Promise {
       // A client has to believe a plugin that reports the exit of a task.
       if (owner->client_terminal() && moment.hosts.plugin_faults(*owner) == Hosts::PluginFaults::lied) continue;
       const bool has_failed = owner->client_status == model::ClientStatus::failed;
-      if (owner->id == predecessor && !past_.silent_since(owner->node_id) && !has_failed &&
+      const bool is_silent = past_.silent_since(owner->node_id) || moment.state.node(owner->node_id) == nullptr;
+      if (owner->id == predecessor && !is_silent && !has_failed &&
           !excused("an impaired node is overdue with a stop", is_overdue_on_impaired_node(moment, *owner)))
         return fmt::format("{} starts on {} while its predecessor {} still runs on {}", title_of(*alloc),
                            alloc->node_name, title_of(*owner), owner->node_name);

@@ -98,7 +98,7 @@ bool may_succeed(const State& state, const model::Deployment& deployment) {
     const auto is_behind = [&](const Alloc& alloc) {
       if (!is_settled(state, *alloc) || !state.node(alloc->node_id)->ready()) return false;
       if (proven.contains(Past::place_of(*alloc)) || alloc->index() >= group.count()) return false;
-      if (is_per_node(*job) && may_run_on(*job, *group.spec, *state.node(alloc->node_id)) == false) return false;
+      if (is_per_node(*job) && may_run_on(*job, *group.spec, *state.node(alloc->node_id)) != true) return false;
       // A node without capacity for the new version of a system job keeps the old version. If the job has several
       // groups, another group may use the free capacity.
       if (is_per_node(*job) && !has_version(*alloc, *job))

@@ -141,7 +141,9 @@ constexpr RuleRow cluster_rows[] = {
     {"RATE", "Message rates and queues are bounded.", Scope::cluster, rule_from<Rate, &RuleSetup::servers>},
     // Servers and nodes
     {"READABLE", "Each server can decrypt all its variables.", Scope::region, rule_from<Readable, &RuleSetup::servers>},
-    {"REST", "At rest, no duty of the leader has a command for any key, and scheduling any job gives an empty plan.",
+    {"REST",
+     "At rest, no duty of the leader has a command for any key, scheduling any job gives an empty plan, and nothing "
+     "waits for an instance that cannot come.",
      Scope::region, [](RuleSetup& setup) { return make_rest(setup.region); }},
     {"SHARED", "Replicated objects eventually match the authoritative region.", Scope::region,
      rule_from<Shared, &RuleSetup::cluster, &RuleSetup::region>},

@@ -95,7 +95,7 @@ void draw_health(io_sim::Stream stream, generated::Mix& mix) {
 
 // Some histories have one service whose instances cannot always come back, and only steps that take instances away.
 bool draw_tight_fit(io_sim::Stream stream, generated::Mix& mix) {
-  if (stream.below(10) < 9 || !mix.types.empty()) return false;
+  if (stream.below(10) < 9 || !mix.types.empty() || std::ranges::count(mix.without, "tight_fits") > 0) return false;
   mix.with.emplace_back("tight_fits");
   mix.types = {"service"};
   mix.jobs = 1;

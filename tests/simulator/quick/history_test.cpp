@@ -75,7 +75,8 @@ TEST(Histories, BatchWorkStaysDrainedIfTheDrainIsCancelledDuringItsPlan) {
 void expect_to_hold(std::uint64_t seed, std::string_view situation, bool with_devices = false) {
   io_sim::Choices choices(seed);
   generated::Mix mix;
-  if (!with_devices) mix.without = {"devices"};
+  mix.without = {"tight_fits"};  // that focus would replace the whole history
+  if (!with_devices) mix.without.emplace_back("devices");
   const Played played = play(choices, max_steps, mix, Telling::everything);
   EXPECT_FALSE(played.broken) << played.story;
   EXPECT_TRUE(played.story.contains(situation)) << played.story;
@@ -103,6 +104,19 @@ TEST(Histories, AFailedSuccessorIsKeptWhileItsPredecessorRuns) {
 
 TEST(Histories, ADrainDoesNotWaitForItsOwnPortBesideADistinctProperty) {
   expect_to_hold(758886231, "drain client-2 within 3600s", true);
+}
+
+TEST(Histories, ABlockedJobIsPlacedWhenTheLastNodeWithConsulCloses) {
+  expect_to_hold(35361, "client-4 is cut off", true);
+  expect_to_hold(36348, "drain client-1", true);
+}
+
+TEST(Histories, ASystemJobGetsAnotherCanaryWhenTheNodeOfAFailedOneCloses) {
+  expect_to_hold(31449, "make client-1 ineligible", true);
+}
+
+TEST(Histories, ASystemDeploymentIsCancelledWhenItsLastNodeNoLongerMeetsAVersionConstraint) {
+  expect_to_hold(18757, "Cancelled because no node can run the job", true);
 }
 
 TEST(Histories, ASeedIsOneRun) {
