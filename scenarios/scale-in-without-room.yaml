@@ -1,6 +1,6 @@
-# Two instances must move for a lower count, and each needs the port of its stand-in. They move one at a time.
+# A move for the spread would need the port of its stand-in, so nothing moves.
 name: scale-in-without-room
-about: The lower indexes are all in the first of three zones. Losing that zone afterwards must leave two instances.
+about: The lower indexes are all in the first of three zones. The count comes before the spread.
 cluster:
   servers: 1
   clients:
@@ -17,12 +17,9 @@ timeline:
   - {at: 15s, run: jobs/one-per-node.nomad, vars: {count: "3"}}
   - {at: 40s, run: jobs/one-per-node.nomad, vars: {count: "5"}}
   - {at: 60s, run: jobs/one-per-node.nomad, vars: {count: "3"}}
-  - {at: 90s, power_loss: east-1, for: 10s}
-  - {at: 90s, power_loss: east-2, for: 10s}
-  - {at: 90s, power_loss: east-3, for: 10s}
-until: 130s
+until: 90s
 expect:
-  - {always: job edge serving >= 2, from: 35s}
-  - {always: job edge live = 3, from: 80s, to: 89s}
+  - {always: job edge serving >= 3, from: 35s}
+  - {always: job edge live = 3, from: 80s}
   - {job: edge, serving: 3}
 require: [an allocation was placed]

@@ -4,6 +4,7 @@
 #include <limits>
 #include <utility>
 
+#include "core/model/stop_reason.hpp"
 #include "core/scheduler/handovers.hpp"
 #include "core/scheduler/late_update.hpp"
 #include "core/scheduler/pacing.hpp"
@@ -89,6 +90,19 @@ void assess_migration(const RosterView& view, Roster::Instance& one) {
   if (one.condition == serving && !alloc.health().has_value()) one.condition = unproven;
 }
 
+// An instance that was healthy may have moved for the spread, so its stand-in stays until it is found healthy again.
+void assess_lower_count(const RosterView& view, Roster::Instance& one) {
+  const model::Allocation& alloc = *one.alloc;
+  const bool awaits_health = (view.group.migrate || !alloc.deployment_id.empty()) && !was_healthy(alloc);
+  if (one.condition != Roster::Condition::serving || !awaits_health || alloc.create_index < view.job.job_modify_index ||
+      (view.job.spreads.empty() && view.group.spreads.empty()))
+    return;
+  const auto previous = view.state.alloc(alloc.previous_allocation);
+  if (alloc.reschedule_tracker ||
+      (previous != nullptr && model::stop_reason(*previous) == model::StopReason::migration))
+    one.condition = Roster::Condition::unproven;
+}
+
 // A turn lasts until its allocation is steady.
 void assess_restart(const RosterView& view, Roster::Instance& one) {
   using enum Roster::Condition;
@@ -124,7 +138,7 @@ constexpr std::array<RosterPolicy, 5> roster_policies{{
     {.limit = no_limit,
      .overlooks = overlooks_first_pass,
      .is_leaving = leaves_unless_standing_in,
-     .assess = assess_nothing,
+     .assess = assess_lower_count,
      .pairs_handovers = true,
      .turn_is_outage = true,
      .keeps_count = true},

@@ -29,32 +29,22 @@ bool is_equal_for_spreads(const model::Job& job, const model::TaskGroup& group, 
 /// Carries out the moves of one group.
 class SpreadMover {
  public:
-  SpreadMover(Pass& pass, const model::Job& job, const model::TaskGroup& group, std::int64_t spare)
-      : pass_(pass), job_(job), group_(group), counts_(pass.out().plan.annotations[group.name]), spare_(spare) {}
+  SpreadMover(Pass& pass, const model::Job& job, const model::TaskGroup& group)
+      : pass_(pass), job_(job), group_(group), counts_(pass.out().plan.annotations[group.name]) {}
 
   /// Returns whether the lower allocation is replaced.
   bool move(const SpreadMove& move) {
-    // The higher one makes up for an earlier move now, and a later evaluation gets to this one.
-    if (move.stands_in && spare_ <= 0) return false;
-    if (move.stands_in) --spare_;
-    if (place(move, true)) return true;
+    if (place(move)) return true;
     if (!move.stands_in) return false;
     pass_.stop({move.higher, not_needed});
     ++counts_.stop;
     --counts_.ignore;
-    if (!may_lose_one() || !place(move, false)) return false;
-    --spare_;
-    return true;
+    return false;
   }
 
  private:
-  bool may_lose_one() const {
-    return group_.count > 1 && !(group_.update && group_.update->start_before_stop) &&
-           !(group_.migrate && group_.migrate->start_before_stop);
-  }
-
   /// Tries the higher allocation's node first.
-  bool place(const SpreadMove& move, bool or_elsewhere) {
+  bool place(const SpreadMove& move) {
     Cluster& cluster = pass_.cluster();
     const SlotIndex target = cluster.find(move.higher->node_id);
     if (target == no_slot) return false;
@@ -62,7 +52,7 @@ class SpreadMover {
     pass_.stop({move.lower, being_migrated});
     cluster.look_for_volumes(group_, missing.name);
     auto choice = pass_.selector().select_on(group_, target);
-    for (SlotIndex slot = 0; !choice && or_elsewhere && slot < cluster.size(); ++slot)
+    for (SlotIndex slot = 0; !choice && slot < cluster.size(); ++slot)
       if (is_equal_for_spreads(job_, group_, cluster.node(slot), cluster.node(target)))
         choice = pass_.selector().select_on(group_, slot);
     if (choice)
@@ -76,7 +66,6 @@ class SpreadMover {
   const model::Job& job_;
   const model::TaskGroup& group_;
   model::DesiredUpdates& counts_;
-  std::int64_t spare_;  // how many more instances serve than the count needs; never below -1
 };
 
 }  // namespace
@@ -125,7 +114,7 @@ std::vector<SpreadMove> spread_moves(const state::State& snapshot, const model::
 
 void place_spread_moves(Pass& pass, const model::Job& job, Reconciled& wanted) {
   for (const auto& [name, moves] : wanted.spread_moves) {
-    SpreadMover mover(pass, job, *job.find_group(name), std::ranges::count_if(moves, &SpreadMove::stands_in));
+    SpreadMover mover(pass, job, *job.find_group(name));
     model::DesiredUpdates& counts = pass.out().plan.annotations[name];
     for (const SpreadMove& move : moves) {
       if (!mover.move(move)) continue;

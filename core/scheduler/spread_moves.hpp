@@ -20,8 +20,8 @@ std::vector<SpreadMove> spread_moves(const state::State& snapshot, const model::
                                      const std::set<std::int32_t>& stand_ins, WallTime now);
 
 /// Adds the moves that fit to the plan, and takes the moved allocations out of `wanted.in_place`. A move preempts
-/// nothing and is never queued. The group loses no capacity, except one instance where a move needs the higher one's
-/// room.
+/// nothing and is never queued. It is left out if it would need its own stand-in's room, because the group would
+/// then have fewer instances than its count.
 void place_spread_moves(Pass& pass, const model::Job& job, Reconciled& wanted);
 
 }  // namespace core::scheduler

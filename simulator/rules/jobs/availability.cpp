@@ -4,7 +4,7 @@
 //   an update                 `count - update.max_parallel`
 //   a rolling restart         `count - template.max_parallel`; a system job's count is its number of live allocations
 //   a lower count             the new `count`, unless volumes fix the indexes
-//   its move for a spread     `count - 1`, and at least one
+//   its move for a spread     the same; the moved instance counts once it is healthy
 //
 // The first three need one less for each instance that cannot come.
 // Nor is a canary promoted while its checks fail. An instance that another action has already taken does not count, so
@@ -157,7 +157,7 @@ class Availability final : public Promise {
         return {group.count() - group.spec->update->max_parallel - given_up(change, state, group, false).uncovered,
                 "a lower count that needs room"};
       case Cause::spread:
-        return {std::max<std::int64_t>(1, group.count() - 1), "a move for the spread"};
+        return {group.count(), "a move for the spread"};
     }
     return {};
   }
@@ -180,7 +180,8 @@ class Availability final : public Promise {
         passes_checks(alloc) ? serves(change, state, group, alloc) : counts_as_serving(state, alloc);
     if (cause == Cause::spread) return is_in_service && !decided.server_terminal();
     if (cause == Cause::lower_count)
-      return is_in_service && !(decided.server_terminal() && decided.index() >= group.count());
+      return is_in_service && !(decided.server_terminal() && decided.index() >= group.count()) &&
+             !is_unproven_move(state, group, alloc);
     // The leader orders its marks, turns and plans, so it cannot have missed one. An operator's stop can overtake them.
     const bool is_taken = is_moved_by_hand(alloc) || is_stranded(change.before, alloc.id)
                               ? is_migrating(alloc) || decided.desired_transition.has_restart_turn()

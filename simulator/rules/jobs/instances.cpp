@@ -14,6 +14,7 @@
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/pairs.hpp"
 #include "simulator/rules/jobs/room.hpp"
+#include "simulator/rules/jobs/spread_moves.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
 
 namespace simulator::promises {
@@ -61,7 +62,8 @@ class Instances final : public Promise {
         if (is_on_trial(moment.state, *alloc) || !is_settled(moment.state, *alloc)) continue;
         if (outgoing_of(moment.state, *alloc) != nullptr) continue;
         serving += (counts_as_serving(moment.state, *alloc) || may_stand_in(moment.state, group, *alloc)) &&
-                           !alloc->desired_transition.has_restart_turn()
+                           !alloc->desired_transition.has_restart_turn() &&
+                           !is_unproven_move(moment.state, group, *alloc)
                        ? 1
                        : 0;
         if (may_stand_in(moment.state, group, *alloc))

@@ -42,7 +42,7 @@ class ScaleIn final : public Promise {
   }
 
  private:
-  // Whether nothing but the count decides which instances stay, and the place of each can be given to another.
+  // Whether nothing but the count decides which instances stay, and there is room for another beside each.
   bool is_free_to_choose(const Change& change, const Group& group) const {
     const State& state = change.before;
     const model::TaskGroup& spec = *group.spec;
@@ -52,7 +52,7 @@ class ScaleIn final : public Promise {
       return is_settled(state, *one) && is_reported_serving(state, *one) && !is_canary(*one) && node->ready() &&
              !one->desired_transition.has_restart_turn() && one->create_index < group.job->job_modify_index &&
              update_between(*one->job, *group.job, spec.name) == Update::in_place &&
-             has_room(Outlook{state, {}, {one}}, *group.job, spec, *node);
+             has_room(state, *group.job, spec, *node);
     };
     std::set<std::int32_t> indexes;
     const auto has_own_index = [&](const Alloc& one) { return one->terminal() || indexes.insert(one->index()).second; };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/model/stop_reason.hpp"
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
 
@@ -13,6 +14,16 @@ bool may_move_for_spread(const Group& group) {
   return (!group.job->spreads.empty() || !spec.spreads.empty()) && !has_fixed_indexes(*group.job, spec) &&
          !(spec.ephemeral_disk && (spec.ephemeral_disk->sticky || spec.ephemeral_disk->migrate)) &&
          (!spec.migrate || spec.migrate->max_parallel > 0);
+}
+
+bool is_unproven_move(const State& state, const Group& group, const model::Allocation& alloc) {
+  if (health_of(alloc) == true || alloc.create_index < group.job->job_modify_index ||
+      (group.job->spreads.empty() && group.spec->spreads.empty()) ||
+      (!group.spec->migrate && alloc.deployment_id.empty()))
+    return false;
+  const Alloc previous = state.alloc(alloc.previous_allocation);
+  return alloc.reschedule_tracker ||
+         (previous != nullptr && model::stop_reason(*previous) == model::StopReason::migration);
 }
 
 bool moves_for_spread(const State& state, const model::Allocation& old, const model::Allocation& next) {

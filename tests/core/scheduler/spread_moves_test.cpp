@@ -81,14 +81,24 @@ TEST_F(SpreadAfterScaleIn, AMoveTakesTheRoomOfAnotherHigherInstanceFirst) {
   EXPECT_EQ(zones(), "0:a 1:b 3:b");
 }
 
-TEST_F(SpreadAfterScaleIn, MovesThatNeedTheStandInsRoomCostOneInstanceAtATime) {
+TEST_F(SpreadAfterScaleIn, NoMoveTakesTheRoomOfItsStandIn) {
   has_port = true;
-  grow_over({"a1", "a2", "a3", "b1", "c1"});
-  world.run(zoned(3));
+  grow_over({"a1", "a2", "b1"});
+  world.run(zoned(2));
+  EXPECT_EQ(zones(), "0:a 1:a");
+}
+
+TEST_F(SpreadAfterScaleIn, TheStandInStaysUntilTheMovedInstanceIsHealthy) {
+  grow_over({"a1", "a2", "b1"});
+  world.run(zoned(2));
+  model::Allocation moved = *of_release("a").at(1);
+  moved.client_status = model::ClientStatus::running;
+  moved.task_states["server"].state = model::TaskRunState::running;
+  world.apply(state::UpdateAllocsFromClient{{moved}, {}, world.now});
   evaluate();
-  EXPECT_EQ(zones(), "0:a 1:a 2:c 3:b");
+  EXPECT_EQ(zones(), "0:a 1:b 2:b");
   settle();
-  EXPECT_EQ(zones(), "0:a 1:b 2:c");
+  EXPECT_EQ(zones(), "0:a 1:b");
 }
 
 TEST_F(SpreadAfterScaleIn, HealthComesBeforeTheSpread) {
@@ -112,11 +122,14 @@ TEST_F(SpreadAfterScaleIn, AStickyDiskStays) {
   EXPECT_EQ(zones(), "0:a 1:a");
 }
 
-TEST_F(SpreadAfterScaleIn, AnInstanceThatLosesItsNewNodeIsNotMovedAgain) {
-  has_port = true;
-  grow_over({"a1", "a2", "b1", "b2"});
+TEST_F(SpreadAfterScaleIn, AnInstanceThatLeavesItsNewNodeIsNotMovedAgain) {
+  grow_over({"a1", "a2", "b1"});
   world.run(zoned(2));
-  set_node(of_release("a").at(1)->node_id, model::NodeStatus::down);
+  world.apply(state::UpdateNodeEligibility{"b1", model::Eligibility::ineligible, {}, {}, world.now});
+  wish(of_release("a").at(1)->id, {.migrate = true});
+  evaluate();
+  ASSERT_EQ(zones(), "0:a 1:a 2:b");
+  world.apply(state::UpdateNodeEligibility{"b1", model::Eligibility::eligible, {}, {}, world.now});
   for (int round = 0; round < 3; ++round) settle();
   EXPECT_EQ(zones(), "0:b 1:a");
 }
