@@ -68,6 +68,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"poststop-keeps-volume", "3 task restarts (Exit Code: 1)"},
         Found{"poststop-keeps-plugin", "job gen-storage: 1 allocation stopped"},
         Found{"predecessor-on-purged-node", "give up client-3"},
+        Found{"last-instance-beside-canary", "drain client-4 within 3600s"},
         Found{"registered-after-refusals", "job fleet: 8 of 8 running"}}) {
     const auto input = commands::read_replay_input(tests::source_dir() + "/tests/simulator/found/" + name + ".replay");
     ASSERT_TRUE(input.has_value()) << input.error();

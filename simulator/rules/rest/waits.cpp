@@ -93,7 +93,8 @@ std::optional<std::string> endless_wait(const state::State& state, const model::
       return next != nullptr && model::is_taking_over(*next, *one) && can_recover(state, *next);
     };
     const auto is_serving = [&](const model::Allocation* one) {
-      return model::is_serving(*one, state.node(one->node_id).get());
+      const bool is_canary = one->deployment_status && one->deployment_status->canary;  // it makes up for no instance
+      return !is_canary && model::is_serving(*one, state.node(one->node_id).get());
     };
     const bool is_moving = awaited != nullptr && awaited->is_migrating();
     const auto next = is_moving ? state.alloc(awaited->next_allocation) : nullptr;
