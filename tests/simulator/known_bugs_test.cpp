@@ -120,7 +120,7 @@ TEST(MutantTable, HasABugForEachPromise) {
 }
 
 TEST(KnownBugs, AGeneratedFailureIsCutDownToAFewSteps) {
-  const Output found = run_with_known_bugs("jobs --mutant P07 --seed 203");
+  const Output found = run_with_known_bugs("jobs --mutant P07 --seed 214");
   EXPECT_NE(found.text.find("\nshowing 2 of the history's "), std::string::npos) << found.text;
   EXPECT_NE(found.text.find("  drain client-"), std::string::npos) << found.text;
 }
