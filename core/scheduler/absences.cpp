@@ -70,7 +70,7 @@ void Absences::find_in_service_job(const AllocList& present, const AllocList& ab
   });
   const AllocList allocs = allocs_by_group(state_, job_)[group_.name];
   const Progress progress(rollout.current_id(), allocs);
-  // The time of the last write stands for now. A later time only brings a replacement closer.
+  // The time of the last write replaces the clock. A later time only brings a replacement closer.
   const auto claim_of = [&](const model::Allocation& alloc) {
     return Classifier(state_, job_, eval, WallTime{alloc.modify_time}, rollout, progress).claim_of(alloc);
   };

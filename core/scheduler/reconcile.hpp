@@ -101,7 +101,7 @@ struct Later {
 struct SpreadMove {
   const model::Allocation* lower = nullptr;
   const model::Allocation* higher = nullptr;
-  bool stands_in = false;  // both serve, so `higher` stays for now; otherwise it is among the stops
+  bool stands_in = false;  // both serve, so `higher` stays until the move ends; otherwise it is stopped
 };
 
 struct Reconciled {
