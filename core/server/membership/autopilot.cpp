@@ -28,14 +28,16 @@ void Autopilot::look(Now now, const model::AutopilotConfig& config, Sight sight)
                          facts.last_term == leader->last_term &&
                          facts.last_index + config.max_trailing_logs >= leader->last_index;
     ServerHealth server{facts, healthy, now.instant, now.wall};
-    // A voter that is now without a vote has left and joined again since the last look.
-    if (const auto was = before.find(facts.id);
-        was != before.end() && was->second.healthy == healthy && (facts.voter || !was->second.facts.voter)) {
+    if (const auto was = before.find(facts.id); was != before.end() && was->second.healthy == healthy) {
       server.since = was->second.since;
       server.stable_since = was->second.stable_since;
     }
     servers_.push_back(std::move(server));
   }
+}
+
+void Autopilot::forget_server(const std::string& id) {
+  std::erase_if(servers_, [&](const ServerHealth& server) { return server.facts.id == id; });
 }
 
 std::size_t Autopilot::voters() const {

@@ -59,6 +59,8 @@ class Autopilot {
   std::optional<raft::ConfigurationChange> next_change(Instant now, const model::AutopilotConfig& config) const;
   /// Leadership is over: nothing of what was seen counts for the next.
   void forget() { servers_.clear(); }
+  /// The server is being added to the configuration, so what was seen of it before it left does not count.
+  void forget_server(const std::string& id);
 
   /// In the order of ids; empty on who does not lead.
   const std::vector<ServerHealth>& servers() const { return servers_; }

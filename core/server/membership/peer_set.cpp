@@ -75,8 +75,10 @@ void PeerSet::reconcile(Now now, Effects& effects) {
           log(effects, world::LogLevel::info, "nomad", "removing server by ID", {{"id", what.id}});
       },
       *change);
-  if (base::holds_alternative<raft::AddNonvoter>(*change))
+  if (const auto* const added = base::get_if<raft::AddNonvoter>(&*change)) {
+    autopilot_.forget_server(added->id);  // it may have left since the last look
     look_at_servers_ = std::min(look_at_servers_, now.instant + third_voter_interval);
+  }
   this->change(now, *change, effects);
 }
 
