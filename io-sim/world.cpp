@@ -236,6 +236,10 @@ void World::signal(NodeId node, world::Signal signal) {
   if (nodes_[node]->machine) deliver(node, world::Signalled{signal}, now_);
 }
 
+void World::announce_shutdown(NodeId node) {
+  if (nodes_[node]->machine) deliver(node, world::Signalled{world::Signal::terminate, true}, now_);
+}
+
 void World::reload(NodeId node, world::Reloaded what) {
   nodes_[node]->speaks_tls = what.rpc_tls.enabled;
   if (nodes_[node]->machine) deliver(node, std::move(what), now_);

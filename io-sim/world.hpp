@@ -101,6 +101,8 @@ class World {
   void pause(NodeId node);
   void resume(NodeId node);
   void signal(NodeId node, core::world::Signal signal);
+  /// The agent is asked to stop because its machine is shutting down. Call shut_down() once it has ended.
+  void announce_shutdown(NodeId node);
   /// The configuration was read again.
   void reload(NodeId node, core::world::Reloaded what);
   /// Somebody connects to the node's RPC port, shows a certificate with these names, or none and speaks no TLS, and

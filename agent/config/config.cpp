@@ -47,3 +47,12 @@ core::describe::Type& core::describe::detail::make_type(::agent::config::ClientC
                                          describe_members<::agent::config::MoreOfClientConfig, mod_public>>;
   return make_structure<::agent::config::ClientConfig>(static_cast<Members*>(nullptr));
 }
+
+template <>
+core::describe::Type& core::describe::detail::make_type(::agent::config::ServerConfig*) {
+  using boost::describe::describe_members;
+  using boost::describe::mod_public;
+  using Members = boost::mp11::mp_append<describe_members<::agent::config::ServerConfig, mod_public>,
+                                         describe_members<::agent::config::MoreOfServerConfig, mod_public>>;
+  return make_structure<::agent::config::ServerConfig>(static_cast<Members*>(nullptr));
+}

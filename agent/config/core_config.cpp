@@ -136,6 +136,7 @@ core::server::Config server_config(const AgentConfig& config, const Addresses& a
   out.heartbeats = {config.server.min_heartbeat_ttl, config.server.heartbeat_grace,
                     config.server.longest_failover_ttl(), config.server.max_heartbeats_per_second,
                     config.server.failover_heartbeat_ttl == Duration{}};
+  out.heartbeats.unlist_after = config.server.unlist_after;
   out.gossip_key = core::describe::from_base64(config.server.encrypt).value_or("");
   out.rejoin_after_leave = config.server.rejoin_after_leave;
   out.autopilot = {.cleanup_dead_servers = config.autopilot.cleanup_dead_servers,
@@ -224,6 +225,7 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   if (config.data_dir.empty() && (config.dev_mode || config.client.state_dir.empty())) out.state_dir.clear();
   out.dev = config.dev_mode;
   out.max_kill_timeout = config.client.max_kill_timeout;
+  out.stop_grace = config.client.stop_grace;
   const auto& drain = config.client.drain_on_shutdown;
   out.leave.deadline = drain.deadline.value_or(out.leave.deadline);
   out.leave.force = drain.force.value_or(!drain.deadline && !drain.ignore_system_jobs);

@@ -24,7 +24,9 @@ constexpr std::array settings_with_zero{// no limit
                                         // no waiting; `min` and `max` are a template's
                                         "min", "max", "max_kill_timeout", "node_gc_threshold", "job_gc_threshold",
                                         "eval_gc_threshold", "batch_eval_gc_threshold", "deployment_gc_threshold",
-                                        "acl_token_gc_threshold", "root_key_gc_threshold"};
+                                        "acl_token_gc_threshold", "root_key_gc_threshold",
+                                        // switched off
+                                        "stop_grace", "unlist_after"};
 
 bool is_zero(const json::value& value) {
   if (value.is_string()) return value.get_string().empty();

@@ -63,7 +63,11 @@ constexpr Setting rows[] = {
     {"server.heartbeat_grace", "Extra time after the heartbeat TTL before a client is marked down."},
     {"server.failover_heartbeat_ttl",
      "How long a new leader waits for each client's first heartbeat. If not set: as long as for any heartbeat after a "
-     "quick election, a minute more after a slow one, and 5 minutes after all servers were restarted."},
+     "quick election, a minute more after a slow one, and 5 minutes after all servers were restarted. Clients with "
+     "services get less."},
+    {"server.unlist_after",
+     "How long a client with services may be silent before service discovery avoids it. Such clients send a heartbeat "
+     "about twice in this time. At least 3s; 0 switches both off."},
     {"server.max_heartbeats_per_second",
      "Maximum total heartbeat rate. The heartbeat TTL grows with the number of clients to stay within it."},
     {"server.job_gc_interval", "Interval between garbage collections."},
@@ -220,6 +224,10 @@ constexpr Setting rows[] = {
     {"client.dns.allow_from",
      "Addresses or CIDR ranges that may resolve services without being tasks, even with ACLs."},
     {"client.max_kill_timeout", "Upper limit for a task's `kill_timeout`."},
+    {"client.stop_grace",
+     "How long the node's instances stay listed and are not replaced after its agent is stopped. If not set: "
+     "`failover_heartbeat_ttl` or 5 minutes on the leader's machine, and a heartbeat on others. At most 24h; with 0, "
+     "the agent does not announce its stop."},
     {"client.min_dynamic_port", "Lowest port of the dynamic port range."},
     {"client.max_dynamic_port", "Highest port of the dynamic port range."},
     {"telemetry.statsd_address",

@@ -21,6 +21,7 @@
 #include "core/cloud/metadata.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/unresponsive.hpp"
 
 namespace agent::config {
 namespace {
@@ -192,6 +193,7 @@ void check_server(const AgentConfig& config, Problems& out) {
       {"heartbeat_grace cannot be negative", server.heartbeat_grace < Duration{}},
       {"min_heartbeat_ttl must be positive", server.min_heartbeat_ttl <= Duration{}},
       {"failover_heartbeat_ttl must be positive", server.failover_heartbeat_ttl < Duration{}},
+      {"unlist_after must be 0 or at least 3s", server.unlist_after != Duration{} && server.unlist_after < 3s},
       {"max_heartbeats_per_second must be positive", !(server.max_heartbeats_per_second > 0)},
       {"event_buffer_size cannot be negative", server.event_buffer_size < 0},
       {"job_max_priority must be between 100 and 32766",
@@ -296,6 +298,8 @@ void check_client(const ClientConfig& client, Texts& out) {
   if (client.cpu_total_compute < 0 || client.memory_total_mb < 0)
     out.emplace_back("cpu_total_compute and memory_total_mb cannot be negative");
   if (client.max_kill_timeout < Duration{}) out.emplace_back("max_kill_timeout cannot be negative");
+  if (client.stop_grace && (*client.stop_grace < Duration{} || *client.stop_grace > core::model::longest_stop_grace))
+    out.emplace_back("stop_grace must be between 0 and 24h");
   if (client.gc_parallel_destroys < 1) out.emplace_back("gc_parallel_destroys must be at least 1");
 }
 

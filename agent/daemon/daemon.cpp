@@ -52,6 +52,7 @@
 #include "core/client/options.hpp"
 #include "core/cloud/metadata.hpp"
 #include "io-real/host/alloc/alloc_dir.hpp"
+#include "io-real/host/cgroups/task_scope.hpp"
 #include "io-real/host/system/mounts.hpp"
 #include "io-real/host/tasks/task_record.hpp"
 #include "io-real/loop/loop.hpp"
@@ -165,6 +166,7 @@ io_real::loop::LoopConfig loop_config(const AgentConfig& config, const config::A
     out.rpc = addresses.bind_rpc;
     out.serf = addresses.bind_serf;
   }
+  if (config.client.enabled) out.machine_stops = io_real::host::is_shutting_down;
   out.http = addresses.bind_http;
   out.data_dir = folders.data;
   out.log.level = *config::log_level(config.log_level);

@@ -46,8 +46,8 @@ void Lifecycle::on(Turn& turn, const world::Signalled& event) {
   if (event.signal == world::Signal::interrupt ? config_.leave_on_interrupt : config_.leave_on_terminate) {
     state_ = Leaving{};
     turn.notify(Stopping{});
-  } else if (config_.client && (config_.dev || !config_.client->external.programs.empty())) {
-    state_ = StoppingClient{};
+  } else if (config_.client) {
+    state_ = StoppingClient{event.machine_stops};
     turn.notify(Stopping{});
   } else {
     on(turn, ExitWanted{1, "signal"});
@@ -55,7 +55,8 @@ void Lifecycle::on(Turn& turn, const world::Signalled& event) {
 }
 
 void Lifecycle::on(Turn& turn, const Stopping&) {
-  if (is<StoppingClient>()) return client_.feed(turn, client::ShutdownRequested{});
+  if (const auto* const stopping = base::get_if<StoppingClient>(&state_))
+    return client_.feed(turn, client::ShutdownRequested{stopping->machine_stops});
   turn.log(world::LogLevel::info, "agent", "requesting shutdown");
   if (client_)
     client_.feed(turn, client::LeaveRequested{});

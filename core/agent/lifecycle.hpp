@@ -43,8 +43,10 @@ class Lifecycle {
  private:
   struct Fresh {};
   struct Running {};
-  struct StoppingClient {};  // it stops its plugins, and in dev mode its tasks
-  struct Leaving {};         // the client leaves the cluster first, then the server
+  struct StoppingClient {  // it announces the stop, and stops its plugins and in dev mode its tasks
+    bool machine_stops = false;
+  };
+  struct Leaving {};  // the client leaves the cluster first, then the server
   struct Deregistering {
     ExitWanted exit;
     Instant until;

@@ -33,6 +33,7 @@
 #include "core/client/servers/disconnect.hpp"
 #include "core/client/servers/heartbeat.hpp"
 #include "core/client/servers/queries.hpp"
+#include "core/client/servers/quick_heartbeats.hpp"
 #include "core/client/servers/registration.hpp"
 #include "core/client/servers/server_link.hpp"
 #include "core/client/services/consul_link.hpp"
@@ -121,6 +122,7 @@ using ClientParts = parts::Parts<
     Wired<DnsCatalog, Config, Calls, Store, Allocations, DnsReads>,
     Wired<DnsForwarder, Config, Calls, DnsListeners>,
     Wired<DnsServer, Config, DnsAskers, DnsCatalog, DnsForwarder>,
+    Wired<QuickHeartbeats, Config, Queries, Allocations, Heartbeat, AllocWatch, AllocReports, DnsCatalog>,
     // cleaning up, starting and ending
     Wired<FolderGc, Config, Calls, Allocations, AllocReports>,
     Wired<CopiedNode, Calls, Store, LocalNode>,

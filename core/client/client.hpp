@@ -151,6 +151,9 @@ struct Config {
   Duration artifact_hg_timeout = 30min;
   core::plugins::Settings external{};  // plugins that are programs
   Duration device_stats_interval = 1s;
+  /// How long the servers are to wait for this agent after it is stopped. If it is not set, the leader decides. With
+  /// zero, the agent does not announce its stop.
+  std::optional<Duration> stop_grace{};
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, node_class, node_pool, http_address, tls_enabled, api_tls,
@@ -165,7 +168,7 @@ BOOST_DESCRIBE_STRUCT(Config, (),
 struct MoreOfConfig : Config {};
 BOOST_DESCRIBE_STRUCT(MoreOfConfig, (),
                       (dns, instance, artifact_s3_timeout, artifact_gcs_timeout, artifact_hg_timeout, external,
-                       device_stats_interval))
+                       device_stats_interval, stop_grace))
 
 struct CheckResult;
 
@@ -181,7 +184,9 @@ struct ServersSet {
 /// The operator wants this node to leave: allocations are moved away, then Left is said.
 struct LeaveRequested {};
 /// The agent is about to exit without leaving; tasks keep running (in dev mode they are killed).
-struct ShutdownRequested {};
+struct ShutdownRequested {
+  bool machine_stops = false;  // the whole machine is shutting down
+};
 
 /// An operator wants tasks to start again, or to get a signal.
 struct TasksTold {

@@ -73,6 +73,7 @@ BOOST_DESCRIBE_ENUM(Signal, interrupt, terminate, hangup)
 /// Event: the operator's signal.
 struct Signalled {
   Signal signal = Signal::interrupt;
+  bool machine_stops = false;  // the whole machine is shutting down, so its tasks end too
 };
 enum class LogLevel { trace, debug, info, warn, error, off };
 BOOST_DESCRIBE_ENUM(LogLevel, trace, debug, info, warn, error, off)
@@ -164,7 +165,7 @@ BOOST_DESCRIBE_STRUCT(ApiReceived, (), (request, bytes))
 BOOST_DESCRIBE_STRUCT(ApiCancelled, (), (request))
 BOOST_DESCRIBE_STRUCT(ApiAnswered, (), (request, status, headers, body, more))
 BOOST_DESCRIBE_STRUCT(ApiStreamed, (), (request, bytes, more, is_cut))
-BOOST_DESCRIBE_STRUCT(Signalled, (), (signal))
+BOOST_DESCRIBE_STRUCT(Signalled, (), (signal, machine_stops))
 BOOST_DESCRIBE_STRUCT(Reloaded, (),
                       (log_level, raft_snapshot_threshold, raft_snapshot_interval, raft_trailing_logs, rpc_tls, api_tls,
                        certificate_ends, settings, ca_ends))

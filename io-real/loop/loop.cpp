@@ -414,7 +414,7 @@ void Loop::Impl::signalled(int number) {
   const auto signal = number == SIGINT    ? world::Signal::interrupt
                       : number == SIGTERM ? world::Signal::terminate
                                           : world::Signal::hangup;
-  post(world::Signalled{signal});
+  post(world::Signalled{signal, signal != world::Signal::hangup && config.machine_stops && config.machine_stops()});
   if (signal == world::Signal::hangup) reload();
 }
 

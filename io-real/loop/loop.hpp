@@ -50,7 +50,8 @@ struct LoopConfig {
   /// line for the operator.
   std::function<std::expected<Reread, std::string>()> reload;
   std::optional<LogFileConfig> audit{};
-  std::string dns_folder{};  // for the sockets through which the DNS server is passed to the next agent
+  std::string dns_folder{};               // for the sockets through which the DNS server is passed to the next agent
+  std::function<bool()> machine_stops{};  // asked at SIGINT and SIGTERM; see Signalled
 };
 
 /// How many events may wait for the machine before its peers have to: nothing is read from streams and datagrams until

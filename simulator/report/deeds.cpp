@@ -20,6 +20,16 @@ namespace state = core::state;
 std::string job_name(const std::string& id) { return "job " + id; }
 std::string eval_name(std::string_view id) { return fmt::format("evaluation {}", id.substr(0, 8)); }
 
+std::string status_text(const model::Node& node, const state::UpdateNodeStatus& command) {
+  if (command.status == model::NodeStatus::ready) {
+    const model::Presence presence = model::presence_of(node);
+    if (presence == model::Presence::unresponsive) return "is not responding";
+    if (presence == model::Presence::agent_stopped) return "has announced the stop of its agent";
+    if (presence == model::Presence::shut_down) return "has announced its shutdown";
+  }
+  return fmt::format("is marked {}", core::describe::text_of(command.status));
+}
+
 class Telling {
  public:
   explicit Telling(const state::State& after) : after_(after) {}
@@ -31,10 +41,7 @@ class Telling {
   }
   void operator()(const state::DeregisterNodes& command) { evals(command.evals); }
   void operator()(const state::UpdateNodeStatus& command) {
-    if (const auto node = after_.node(command.node_id))
-      tell(node->name, core::model::is_unresponsive(*node)
-                           ? "is not responding"
-                           : fmt::format("is marked {}", core::describe::text_of(command.status)));
+    if (const auto node = after_.node(command.node_id)) tell(node->name, status_text(*node, command));
     evals(command.evals);
   }
   void operator()(const state::UpdateNodeEligibility& command) {

@@ -73,6 +73,12 @@ void describe(Keys<Restart>& keys) {
       .key("restart", &Restart::who, "kills these agents and restarts them, immediately or after \"for\"")
       .required();
 }
+void describe(Keys<StopAgent>& keys) {
+  keys.named("the \"stop_agent\" action")
+      .key("stop_agent", &StopAgent::who,
+           "stops these agents with SIGTERM, and starts them immediately or after \"for\"; their tasks keep running")
+      .required();
+}
 void describe(Keys<Reformat>& keys) {
   keys.named("the \"reformat\" action")
       .key("reformat", &Reformat::who, "restarts these machines with an empty disk, immediately or after \"for\"")

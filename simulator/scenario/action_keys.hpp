@@ -15,6 +15,7 @@ void describe(Keys<Crash>& keys);
 void describe(Keys<PowerLoss>& keys);
 void describe(Keys<Start>& keys);
 void describe(Keys<Restart>& keys);
+void describe(Keys<StopAgent>& keys);
 void describe(Keys<Reformat>& keys);
 void describe(Keys<Clone>& keys);
 void describe(Keys<RemoveData>& keys);

@@ -95,6 +95,10 @@ struct VaultTrouble {
 struct Restart {
   Selectors who;
 };
+/// The agent is stopped on purpose, without leaving. Its tasks keep running.
+struct StopAgent {
+  Selectors who;
+};
 /// Power is lost, the disk is wiped, and the machine starts again under its old name.
 struct Reformat {
   Selectors who;
@@ -291,7 +295,7 @@ using Action =
                  DiskCorrupt, DiskTorn, SyncError, ReadError, Clone, RemoveData, ConsulAway, Drain, Intrude,
                  VaultTrouble, ExpensiveRequest, Reboot, EngineRestart, EngineHang, OutOfMemory, Backup, ServiceTrouble,
                  ConsulKey, FailChecks, LookUpService, RebalanceJobs, PluginFault, DeviceFault, DiskReadOnly, DiskHang,
-                 NoDescriptors, ForgetConnections, NewAddress>;
+                 NoDescriptors, ForgetConnections, NewAddress, StopAgent>;
 
 /// Calls `each(Selector&)` with everyone the action names.
 template <class Act, class Each>

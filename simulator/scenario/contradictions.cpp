@@ -16,10 +16,10 @@ bool is_one_of(const Action& action) {
 
 bool takes_down(const Action& action) {
   return is_one_of<Crash, PowerLoss, Leave, Replace, Restart, Reformat, DiskTorn, Upgrade, SyncError, ReadError,
-                   DiskFull, DiskCorrupt, Clone, RemoveData, Reboot, Backup>(action);
+                   DiskFull, DiskCorrupt, Clone, RemoveData, Reboot, Backup, StopAgent>(action);
 }
 bool needs_up(const Action& action) {
-  return is_one_of<Crash, PowerLoss, Pause, Slow, Leave, Restart, Upgrade, DiskTorn, Reboot>(action);
+  return is_one_of<Crash, PowerLoss, Pause, Slow, Leave, Restart, Upgrade, DiskTorn, Reboot, StopAgent>(action);
 }
 
 bool certain(const Entry& entry) {

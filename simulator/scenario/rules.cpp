@@ -74,7 +74,8 @@ constexpr std::array<std::string_view, std::variant_size_v<Action>> action_words
                                                                                  "disk_hang",
                                                                                  "no_descriptors",
                                                                                  "forget_connections",
-                                                                                 "new_address"};
+                                                                                 "new_address",
+                                                                                 "stop_agent"};
 static_assert(!action_words.back().empty());
 
 constexpr Duration least_interval{1'000'000};  // of "every": a run of what comes more often has no end
@@ -102,7 +103,7 @@ constexpr bool lasts =
     std::same_as<T, Reboot> || std::same_as<T, EngineRestart> || std::same_as<T, EngineHang> ||
     std::same_as<T, FailChecks> || std::same_as<T, ServiceTrouble> || std::same_as<T, PluginFault> ||
     std::same_as<T, DeviceFault> || std::same_as<T, DiskReadOnly> || std::same_as<T, DiskHang> ||
-    std::same_as<T, NoDescriptors>;
+    std::same_as<T, NoDescriptors> || std::same_as<T, StopAgent>;
 
 void check_for(const Action& action, const std::optional<Span>& span, const yaml::Value& value, Reading& reading) {
   const bool fits = core::base::visit([]<class T>(const T&) { return lasts<T>; }, action);

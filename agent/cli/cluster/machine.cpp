@@ -39,6 +39,9 @@ client {{
   dns {{
     enabled = {}
   }}
+
+  # While this agent is stopped, its tasks stay in service and are not replaced for so long.
+  stop_grace = "{}"
 }}
 
 # The longest life of a file from `nomad connection create`.
@@ -196,13 +199,15 @@ Done Machine::write_config() {
   if (!obstacle.empty())
     call_.warn(fmt::format("Warning: DNS is off, because {}. You can enable it in {}", obstacle, config_file()));
   const core::Duration token_ttl = config_.acl.token_max_expiration_ttl;
+  const std::string stop_grace =
+      config_.client.stop_grace ? core::describe::duration_text(*config_.client.stop_grace) : "5m";
   const bool binds_one = core::Address::parse(ip_, 0)->is_loopback() || config_.bind_addr == ip_;
   Done written = put_file(config_file(), fmt::format(cluster_config, boost::json::serialize(Json(config_.data_dir)),
                                                      binds_one           ? ip_
                                                      : ip_.contains(':') ? "::"
                                                                          : "0.0.0.0",
                                                      address_at(config_.ports.http), address_at(config_.ports.rpc),
-                                                     address_at(config_.ports.serf), obstacle.empty(),
+                                                     address_at(config_.ports.serf), obstacle.empty(), stop_grace,
                                                      token_ttl == config::AgentConfig{}.acl.token_max_expiration_ttl
                                                          ? "8760h"
                                                          : core::describe::duration_text(token_ttl)));

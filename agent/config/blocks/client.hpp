@@ -173,6 +173,7 @@ struct ClientConfig {
   std::string cloud{};
   std::string cloud_metadata_url{};
   ClientUsers users{};
+  std::optional<Duration> stop_grace{};
 };
 BOOST_DESCRIBE_STRUCT(ClientConfig, (),
                       (enabled, state_dir, alloc_dir, servers, server_join, node_class, node_pool, meta, options,
@@ -188,7 +189,7 @@ BOOST_DESCRIBE_STRUCT(ClientConfig, (),
 
 /// Boost.Describe supports at most 52 members, so this type describes the remaining members of ClientConfig.
 struct MoreOfClientConfig : ClientConfig {};
-BOOST_DESCRIBE_STRUCT(MoreOfClientConfig, (), (node_max_allocs, dns, cloud, cloud_metadata_url, users))
+BOOST_DESCRIBE_STRUCT(MoreOfClientConfig, (), (node_max_allocs, dns, cloud, cloud_metadata_url, users, stop_grace))
 
 }  // namespace agent::config
 

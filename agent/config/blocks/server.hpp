@@ -10,6 +10,7 @@
 
 #include "agent/config/blocks/server_join.hpp"
 #include "core/base/time.hpp"
+#include "core/describe/type.hpp"
 #include "core/model/scheduler_config.hpp"
 
 namespace agent::config {
@@ -107,6 +108,7 @@ struct ServerConfig {
   PlanRejectionTracker plan_rejection_tracker;
   ClientIntroduction client_introduction;
   BackupConfig backup{};
+  Duration unlist_after = 7s;
 
   Duration longest_failover_ttl() const { return failover_heartbeat_ttl == Duration{} ? 5min : failover_heartbeat_ttl; }
 };
@@ -124,4 +126,12 @@ BOOST_DESCRIBE_STRUCT(ServerConfig, (),
                        non_voting_server, redundancy_zone, upgrade_version, license_path, default_scheduler_config,
                        plan_rejection_tracker, client_introduction, backup))
 
+/// Boost.Describe supports at most 52 members, so this type describes the remaining members of ServerConfig.
+struct MoreOfServerConfig : ServerConfig {};
+BOOST_DESCRIBE_STRUCT(MoreOfServerConfig, (), (unlist_after))
+
 }  // namespace agent::config
+
+/// ServerConfig's field table merges both member lists (see config.cpp).
+template <>
+core::describe::Type& core::describe::detail::make_type(::agent::config::ServerConfig*);

@@ -10,6 +10,7 @@
 #include "core/describe/text.hpp"
 #include "core/model/device_use.hpp"
 #include "core/model/machine_warnings.hpp"
+#include "core/model/unresponsive.hpp"
 
 namespace core::api {
 namespace {
@@ -110,9 +111,28 @@ void add_plugin_problems(const model::Node& node, std::vector<Problem>& out) {
       add("Device", model::device_name(group), one->health_description, {});
 }
 
+Problem stopped_agent_problem(const model::Node& node, const model::AnnouncedStop& stop) {
+  Problem out{
+      .kind = "agent-stopped",
+      .title = "Agent is stopped",
+      .is_critical = false,
+      .cause = fmt::format("The agent of node \"{}\" is stopped. Its tasks are not watched, and are replaced {} "
+                           "after the stop. The node takes no new work.",
+                           node.name, describe::duration_text(stop.grace)),
+      .node_id = node.id,
+      .node_name = node.name,
+      .root_key = "impaired\n" + node.id};
+  out.time = stop.time.unix_ns;
+  out.facts.advice = fmt::format(
+      "Start the agent. If its machine is gone, run `nomad operator api -X PUT /v1/node/{}/purge`.", node.id);
+  return out;
+}
+
 }  // namespace
 
 Problem impaired_node_problem(const model::Node& node) {
+  if (const auto stop = model::announced_stop(node); stop && stop->grace > Duration{})
+    return stopped_agent_problem(node, *stop);
   Problem out{.kind = "node-impaired",
               .title = "Node is impaired",
               .cause = fmt::format("Node \"{}\" takes no new work: {}.", node.name, node.impairment),

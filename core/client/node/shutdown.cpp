@@ -8,6 +8,8 @@ namespace {
 constexpr Duration leave_timeout = 10s;
 constexpr Duration leave_retry = 1s;
 constexpr Duration down_timeout = 5s;
+constexpr Duration announce_timeout = 4s;  // enough for an election, or to try three servers
+constexpr Duration announce_try_timeout = 1500ms;
 constexpr Duration consul_timeout = 3s;
 constexpr Duration kill_margin = 5s;  // time for the host to force-kill tasks
 
@@ -22,8 +24,12 @@ void Shutdown::on(Turn& turn, const LeaveRequested&) {
   ask(turn, turn.now.instant + config_.leave.deadline + to_kill);
 }
 
-void Shutdown::on(Turn& turn, const ShutdownRequested&) {
+void Shutdown::on(Turn& turn, const ShutdownRequested& request) {
   turn.log(world::LogLevel::info, "shutting down");
+  const bool has_news = request.machine_stops || config_.stop_grace != Duration{};
+  if (!config_.dev && has_news && registration_.is_registered() && !allocs_.active().empty())
+    return announce(turn, {turn.now.instant + announce_timeout,
+                           request.machine_stops ? wire::rpc::Stop::machine : wire::rpc::Stop::agent});
   if (!config_.dev || allocs_.all().empty()) return finish(turn);
   call_.cancel();
   state_ = KillingTasks{turn.now.instant + config_.max_kill_timeout + kill_margin};
@@ -67,6 +73,27 @@ void Shutdown::say_down(Turn& turn, bool is_late) {
       [this](Turn& next, const CallFailure&) { finish(next); });
 }
 
+void Shutdown::announce(Turn& turn, Announcing announcing) {
+  state_ = announcing;
+  wire::rpc::NodeHeartbeat last = heartbeat_.stop();
+  last.status = model::NodeStatus::ready;
+  last.stop = announcing.stop;
+  last.stop_grace = config_.stop_grace.value_or(Duration{});
+  const Duration left = announcing.limit - turn.now.instant;
+  call_.cancel();
+  call_.send<wire::rpc::NodeHeard>(
+      turn, std::move(last),
+      {"a server to note that this agent stops",
+       link_.servers().size() > 1 ? std::min(left, announce_try_timeout) : left},
+      [this](Turn& next, const wire::rpc::NodeHeard&) { finish(next); },
+      [this, announcing](Turn& next, const CallFailure& failure) {
+        if (failure.retry_soon && next.now.instant < announcing.limit) return announce(next, announcing);
+        next.log(world::LogLevel::warn, "failed to announce the stop, so the servers will treat it as a failure",
+                 {{"error", failure.message}});
+        finish(next);
+      });
+}
+
 void Shutdown::finish(Turn& turn) {
   call_.cancel();
   if (!base::holds_alternative<TellingConsul>(state_) && consul_.is_behind())
@@ -100,7 +127,7 @@ Instant Shutdown::deadline() const {
       []<class State>(const State& state) {
         if constexpr (std::same_as<State, Asking>)
           return std::min(state.limit, state.retry_at);
-        else if constexpr (requires { state.limit; })
+        else if constexpr (requires { state.limit; } && !std::same_as<State, Announcing>)
           return state.limit;
         else
           return Instant::never();

@@ -1,7 +1,7 @@
 // The client's leave and shutdown sequences. Both finish with Effects::left.
 //
 //   LeaveRequested:     Asking -> Draining -> SayingDown -> TellingConsul
-//   ShutdownRequested:  KillingTasks (in dev mode only)  -> TellingConsul
+//   ShutdownRequested:  Announcing, or in dev mode KillingTasks -> TellingConsul
 //
 // Every state has a timeout, so the client exits even if no server responds and no task stops.
 #pragma once
@@ -30,7 +30,7 @@ class Shutdown {
 
   using Hooks = parts::Hooks<parts::Timer, LeaveRequested, ShutdownRequested, HeartbeatAnswered>;
   void on(Turn& turn, const LeaveRequested&);
-  void on(Turn& turn, const ShutdownRequested&);
+  void on(Turn& turn, const ShutdownRequested& request);
   void on(Turn& turn, const HeartbeatAnswered&);
   void wake(Turn& turn);
   Instant deadline() const;
@@ -45,6 +45,10 @@ class Shutdown {
     Instant limit;
   };
   struct SayingDown {};
+  struct Announcing {  // tells the servers that the agent or its machine stops
+    Instant limit;
+    wire::rpc::Stop stop;
+  };
   struct KillingTasks {
     Instant limit;
   };
@@ -54,6 +58,7 @@ class Shutdown {
 
   void ask(Turn& turn, Instant limit);
   void say_down(Turn& turn, bool is_late);
+  void announce(Turn& turn, Announcing announcing);
   void finish(Turn& turn);
 
   const Config& config_;
@@ -64,7 +69,7 @@ class Shutdown {
   const AllocReports& reports_;
   const ConsulLink& consul_;
   ServerCall call_;
-  std::variant<Staying, Asking, Draining, SayingDown, KillingTasks, TellingConsul> state_;
+  std::variant<Staying, Asking, Draining, SayingDown, Announcing, KillingTasks, TellingConsul> state_;
 };
 
 }  // namespace core::client

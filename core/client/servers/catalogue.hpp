@@ -48,6 +48,10 @@ class Catalogue : public consul::HeldQuestions<wire::rpc::CallId> {
   /// unchanged.
   std::vector<world::TaskKey> answered(Now now, wire::rpc::CallId call, const wire::rpc::Body& body, Rng& rng);
   Instant deadline() const;
+  bool watches_services() const {
+    const auto first = questions_.lower_bound("/v1/service");
+    return first != questions_.end() && first->first.starts_with("/v1/service");
+  }
 
  private:
   std::string token_of(const world::TaskKey& who) const;

@@ -12,6 +12,8 @@ constexpr Duration default_ttl = 10s;    // used if the server sends no TTL
 constexpr Duration servers_grace = 10s;  // the servers' default grace period after the TTL
 constexpr Duration min_grace = 1s;       // the shortest grace period that a server is assumed to use
 constexpr Duration urgent_for = 30s;     // how long an overdue heartbeat is retried quickly
+constexpr Duration least_timeout = 1s;
+constexpr std::size_t hasty_tries = 2;  // one cut link spoils two servers: the leader, and the one that it has lost
 
 }  // namespace
 
@@ -22,7 +24,7 @@ void Heartbeat::on(Turn& turn, const Registered& registered) {
   // Lateness counts from the last heartbeat, so a shorter TTL that begins now must not replace that heartbeat's TTL.
   if (!was_down) ttl_ = std::max(registered.heartbeat_ttl, last_answer_ ? ttl_ : Duration{});
   send_at_ = turn.now.instant;
-  if (!config_.dev && !was_down)
+  if (!config_.dev && !was_down && !wants_quick_ && !sent_quick_)
     send_at_ += turn.rng.between(Duration{}, std::min(first_heartbeat_within, registered.heartbeat_ttl));
 }
 
@@ -37,6 +39,11 @@ void Heartbeat::on(Turn&, const NodeIdsInUse&) {
   stamp_ = 0;
 }
 
+void Heartbeat::set_quick(Instant now, bool is_quick) {
+  const bool begins = !std::exchange(wants_quick_, is_quick) && is_quick;
+  if (begins && !sent_quick_ && send_at_ != Instant::never()) send_at_ = now;
+}
+
 wire::rpc::NodeHeartbeat Heartbeat::stop() {
   is_stopped_ = true;
   send_at_ = Instant::never();
@@ -47,13 +54,21 @@ void Heartbeat::wake(Turn& turn) {
   if (send_at_ > turn.now.instant) return;
   send_at_ = Instant::never();
   if (!registration_.is_registered() || call_.is_open() || is_stopped_ || !link_.can_call()) return;
+  sent_at_ = turn.now.instant;
+  sent_quick_ = wants_quick_;
   call_.send<wire::rpc::NodeHeard>(
       turn,
       wire::rpc::NodeHeartbeat{link_.node_id(), link_.credential(), model::NodeStatus::ready, registration_.life(),
-                               stamp_, identity_.wants_renewal(turn.now)},
-      {"a server to respond to the heartbeat", timeout},
+                               stamp_, identity_.wants_renewal(turn.now), sent_quick_},
+      {"a server to respond to the heartbeat", next_timeout()},
       [this](Turn& next, const wire::rpc::NodeHeard& heard) { answered(next, heard); },
       [this](Turn& next, const CallFailure& failure) { failed(next, failure); });
+}
+
+// The leader avoids this node's services unless one of the tries reaches it soon.
+Duration Heartbeat::next_timeout() const {
+  if (!is_quick() || failures_ >= hasty_tries || link_.servers().size() < 2) return timeout;
+  return std::min(timeout, least_timeout + 2 * round_trip_);
 }
 
 void Heartbeat::answered(Turn& turn, const wire::rpc::NodeHeard& heard) {
@@ -68,7 +83,12 @@ void Heartbeat::answered(Turn& turn, const wire::rpc::NodeHeard& heard) {
              {{"heartbeat_ttl", describe::duration_text(old_ttl)},
               {"since_last_heartbeat", describe::duration_text(since_last)}});
   last_answer_ = now;
+  round_trip_ = now - sent_at_;
+  failures_ = 0;
+  quick_interval_ = heard.quick_interval;
   send_at_ = now + ttl_;
+  if (quick_interval_ > Duration{} && (sent_quick_ || wants_quick_))
+    send_at_ = std::clamp(sent_quick_ ? sent_at_ + quick_interval_ : now, now, send_at_);
   identity_.signed_by_server(turn, heard.identity);
   // Send the next heartbeat early if the node identity is due for renewal before then.
   if (identity_.renew_at() > now) send_at_ = std::min(send_at_, identity_.renew_at());
@@ -87,7 +107,10 @@ void Heartbeat::failed(Turn& turn, const CallFailure& failure) {
   }
   if (failure.code == wire::rpc::FailureCode::second_agent) return turn.tell(NodeIdsInUse{});
   const Duration wait = retry_after(turn, failure);
-  turn.log(world::LogLevel::error, "error heartbeating. retrying",
+  const bool is_minor = is_quick() && (failures_ < hasty_tries || turn.now.instant < log_failure_at_);
+  ++failures_;
+  if (!is_minor) log_failure_at_ = turn.now.instant + ttl_;
+  turn.log(is_minor ? world::LogLevel::debug : world::LogLevel::error, "error heartbeating. retrying",
            {{"error", failure.message}, {"period", describe::duration_text(wait)}});
   send_at_ = turn.now.instant + wait;
 }
@@ -96,6 +119,8 @@ void Heartbeat::failed(Turn& turn, const CallFailure& failure) {
 // because the next leader extends all TTLs.
 Duration Heartbeat::retry_after(Turn& turn, const CallFailure& failure) const {
   const Duration usual = link_.retry_delay(turn, failure, Registration::retry);
+  // The next leader expects a quick heartbeat as soon as it is elected.
+  if (is_quick() && failure.retry_later) return turn.rng.between(quick_interval_ / 3, quick_interval_ * 2 / 3);
   if (failure.retry_soon || config_.dev || !last_answer_ || failure.code == wire::rpc::FailureCode::no_leader)
     return usual;
   const Duration left = *last_answer_ + ttl_ - turn.now.instant;

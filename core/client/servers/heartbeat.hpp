@@ -1,5 +1,5 @@
 // Sends heartbeats at the interval set by the servers while the node is registered. Emits HeartbeatAnswered for each
-// response.
+// response. While they are quick (quick_heartbeats.hpp), a server that is slow to answer is soon left for the next.
 #pragma once
 
 #include <cstdint>
@@ -26,6 +26,7 @@ class Heartbeat {
   void wake(Turn& turn);
   Instant deadline() const { return send_at_; }
 
+  void set_quick(Instant now, bool is_quick);
   /// Stops heartbeating. Returns a final heartbeat with status `down` for the caller to send.
   wire::rpc::NodeHeartbeat stop();
 
@@ -37,6 +38,8 @@ class Heartbeat {
  private:
   void answered(Turn& turn, const wire::rpc::NodeHeard& heard);
   void failed(Turn& turn, const CallFailure& failure);
+  bool is_quick() const { return wants_quick_ && quick_interval_ > Duration{}; }
+  Duration next_timeout() const;
   Duration retry_after(Turn& turn, const CallFailure& failure) const;
 
   const Config& config_;
@@ -50,6 +53,13 @@ class Heartbeat {
   std::uint64_t stamp_ = 0;  // received in the last response and sent back in the next heartbeat
   bool is_eligible_ = true;
   bool is_stopped_ = false;
+  bool wants_quick_ = false;
+  bool sent_quick_ = false;    // the last heartbeat has promised a quick one
+  Duration quick_interval_{};  // from the last response
+  Instant sent_at_;
+  Duration round_trip_{};     // of the last response
+  std::size_t failures_ = 0;  // since then
+  Instant log_failure_at_;    // quick heartbeats log no more failures than others
 };
 
 }  // namespace core::client

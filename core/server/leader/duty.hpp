@@ -77,7 +77,6 @@ class Leader {
   /// Whether a proposal with `takes_instances` awaits its outcome.
   virtual bool is_taking_instances() const { return false; }
   /// Calls another region's HTTP API. `then` receives the complete ApiReply or a Failure, unless leadership has ended.
-  /// A request with a `node_id` goes to that node in this region instead.
   using RegionAnswer = std::function<void(Now, const wire::rpc::Body&, Effects&)>;
   virtual void ask_region(std::string region, wire::rpc::ApiForward request, RegionAnswer then, Effects& effects) = 0;
   /// Returns a token for a computation, which completes with world::Computed.
@@ -91,6 +90,8 @@ class Leader {
   /// How long the region had no leader before this one. Returns nullopt if that is unknown, or if this leader cannot
   /// tell which TTLs the nodes were given.
   virtual std::optional<Duration> time_without_leader() const { return std::nullopt; }
+  /// Whether that time is unknown only because this server has not known a leader since it started.
+  virtual bool follows_restart() const { return false; }
   /// Adds `more` to a counter metric. Counters are kept across leadership terms.
   virtual void count(const char* metric, std::uint64_t more) = 0;
 

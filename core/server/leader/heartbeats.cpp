@@ -20,11 +20,21 @@ void Heartbeats::plan_failover(std::size_t nodes, std::optional<Duration> time_w
     config_.failover_ttl = std::max(config_.failover_ttl, usual);
   else
     config_.failover_ttl = *time_without_leader <= 5s ? usual : usual + 1min;
+  quick_failover_ttl_ = config_.failover_ttl == usual ? usual - base_ttl(nodes) : config_.failover_ttl;
+  quick_restart_ttl_ = usual + 1min;
 }
 
 Duration Heartbeats::heard(Now now, const std::string& node_id) {
   const Duration base = base_ttl(by_node_.size());
-  const Duration ttl = base + rng_.between(Duration{}, base);
+  return grant(now, node_id, base, base + rng_.between(Duration{}, base));
+}
+
+Duration Heartbeats::heard_quickly(Now now, const std::string& node_id) {
+  const Duration base = base_ttl(by_node_.size());
+  return grant(now, node_id, base, base);
+}
+
+Duration Heartbeats::grant(Now now, const std::string& node_id, Duration base, Duration ttl) {
   // This may be a late heartbeat that the client has given up. It then goes by an earlier answer, with a longer TTL.
   const auto known = by_node_.find(node_id);
   const Instant promised =
@@ -34,6 +44,15 @@ Duration Heartbeats::heard(Now now, const std::string& node_id) {
 }
 
 void Heartbeats::inherit(Now now, const std::string& node_id) { set(node_id, now.instant + config_.failover_ttl); }
+
+void Heartbeats::inherit_quick(Now now, const std::string& node_id, bool follows_restart) {
+  set(node_id, now.instant + (follows_restart ? quick_restart_ttl_ : quick_failover_ttl_));
+}
+
+void Heartbeats::extend(const std::string& node_id, Instant time) {
+  const auto known = by_node_.find(node_id);
+  if (known == by_node_.end() || known->second->first < time) set(node_id, time);
+}
 
 void Heartbeats::wait_until(Instant time) {
   not_before_ = std::max(not_before_, time);

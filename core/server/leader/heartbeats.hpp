@@ -22,8 +22,10 @@ struct HeartbeatConfig {
   Duration failover_ttl = 5min;
   double max_per_second = 50;
   bool adapts_failover_ttl = false;  // the operator has not set it: see Heartbeats::plan_failover()
+  Duration unlist_after = 7s;        // see node_presence.hpp; zero: there are no quick heartbeats
 };
-BOOST_DESCRIBE_STRUCT(HeartbeatConfig, (), (min_ttl, grace, failover_ttl, max_per_second, adapts_failover_ttl))
+BOOST_DESCRIBE_STRUCT(HeartbeatConfig, (),
+                      (min_ttl, grace, failover_ttl, max_per_second, adapts_failover_ttl, unlist_after))
 
 class Heartbeats {
  public:
@@ -32,10 +34,16 @@ class Heartbeats {
 
   /// The node was heard of. Returns how long it may be silent; the leader waits that and the grace longer.
   Duration heard(Now now, const std::string& node_id);
+  /// The same for a node that has promised a quick heartbeat. It needs no spread, so it gets the shortest TTL.
+  Duration heard_quickly(Now now, const std::string& node_id);
   /// Chooses the failover time for a region of so many nodes, unless the operator has set it.
   void plan_failover(std::size_t nodes, std::optional<Duration> time_without_leader);
   /// A new leader knows of the node only from the state: it gets the failover time.
   void inherit(Now now, const std::string& node_id);
+  /// The same for a node that sends quick heartbeats, which needs less time. `follows_restart`: see Leader.
+  void inherit_quick(Now now, const std::string& node_id, bool follows_restart);
+  /// Its time is not over before `time`.
+  void extend(const std::string& node_id, Instant time);
   /// It is away, and is looked at again then.
   void away_until(const std::string& node_id, Instant time) { set(node_id, time); }
   /// Nobody's time is over before that.
@@ -51,6 +59,7 @@ class Heartbeats {
 
  private:
   Duration base_ttl(std::size_t nodes) const;
+  Duration grant(Now now, const std::string& node_id, Duration base, Duration ttl);
   void set(const std::string& node_id, Instant expires);
 
   Config config_;
@@ -60,6 +69,8 @@ class Heartbeats {
   std::unordered_map<std::string, ByTime::iterator> by_node_;  // looked up, never walked
   ByTime by_time_;
   Instant not_before_{};
+  Duration quick_failover_ttl_ = config_.failover_ttl;
+  Duration quick_restart_ttl_ = config_.failover_ttl;
 };
 
 }  // namespace core::server

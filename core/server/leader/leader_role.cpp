@@ -59,6 +59,7 @@ void LeaderRole::on(Turn& turn, const Consensus::LeadershipChanged&) {
   } else if (!leadership_ && replica_->is_leader()) {
     turn.log(world::LogLevel::info, "nomad", "cluster leadership acquired");
     if (leader_lost_at_) time_without_leader_ = turn.now.instant - *leader_lost_at_;
+    follows_restart_ = !leader_lost_at_;
     begin_leadership();
   }
 }
@@ -76,12 +77,17 @@ void LeaderRole::establish(Turn& turn) {
             turn.effects);
   leadership_->begin(turn.now, turn.effects);
   time_without_leader_.reset();  // a restore begins again, with the nodes of another time
+  follows_restart_ = false;
+}
+
+bool LeaderRole::share_heartbeat_settings() const {
+  std::set<std::string_view> settings;
+  for (const auto& [id, server] : pool_->region_servers()) settings.insert(server.heartbeats);
+  return settings.size() == 1;
 }
 
 std::optional<Duration> LeaderRole::time_without_leader() const {
-  std::set<std::string_view> settings;
-  for (const auto& [id, server] : pool_->region_servers()) settings.insert(server.heartbeats);
-  return settings.size() == 1 ? time_without_leader_ : std::nullopt;
+  return share_heartbeat_settings() ? time_without_leader_ : std::nullopt;
 }
 
 void LeaderRole::end_leadership(Turn& turn, const wire::rpc::Failure& why) {

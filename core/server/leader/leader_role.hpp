@@ -60,6 +60,7 @@ class LeaderRole : public Leader {
   world::ComputeToken next_computation() override;
   void call_http(const world::CallHttp& call, const HttpAnswer& then, Effects& effects) override;
   std::optional<Duration> time_without_leader() const override;
+  bool follows_restart() const override { return follows_restart_ && share_heartbeat_settings(); }
   void count(const char* metric, std::uint64_t more) override { counted_[metric] += more; }
 
   // For PeerSet, the only duty that uses Raft and gossip.
@@ -68,6 +69,7 @@ class LeaderRole : public Leader {
   const ClusterIdentity& cluster() const { return cluster_; }
 
  private:
+  bool share_heartbeat_settings() const;
   void begin_leadership();
   void establish(Turn& turn);
   void end_leadership(Turn& turn, const wire::rpc::Failure& why);
@@ -90,6 +92,7 @@ class LeaderRole : public Leader {
   bool knows_leader_ = false;
   std::optional<Instant> leader_lost_at_;        // unset until this process has seen a leader
   std::optional<Duration> time_without_leader_;  // from an election until this leader is established
+  bool follows_restart_ = false;                 // in the same time
   bool is_retiring_ = false;
   std::optional<Leadership> leadership_;
 };

@@ -27,7 +27,6 @@
 #include "core/server/leader/rolling_restarts.hpp"
 #include "core/server/leader/scheduling/owed_evaluations.hpp"
 #include "core/server/leader/scheduling/scheduling.hpp"
-#include "core/server/leader/unresponsive_nodes.hpp"
 #include "core/server/leader/variable_locks.hpp"
 #include "core/server/membership/peer_set.hpp"
 
@@ -109,9 +108,11 @@ class DutyList {
   bool established_ = false;
 };
 
-class Leadership : public DutyList<Restoring, Nodes, UnresponsiveNodes, PeerSet, Drains, HandoverWatch, Deployments,
-                                   Launches, Collection, Keyring, Certificates, VariableLocks, Replication, CsiClaims,
-                                   RollingRestarts, Rebalancing, Gates, Scheduling, OwedEvaluations> {
+using UnresponsiveNodes = Nodes;  // for programs of release 0.5.0
+
+class Leadership : public DutyList<Restoring, Nodes, PeerSet, Drains, HandoverWatch, Deployments, Launches, Collection,
+                                   Keyring, Certificates, VariableLocks, Replication, CsiClaims, RollingRestarts,
+                                   Rebalancing, Gates, Scheduling, OwedEvaluations> {
  public:
   using DutyList::DutyList;
 

@@ -10,6 +10,7 @@
 #include "core/keyring/identities.hpp"
 #include "core/keyring/node_identities.hpp"
 #include "core/model/node_pool.hpp"
+#include "core/model/unresponsive.hpp"
 #include "core/scheduler/disconnect.hpp"
 #include "core/server/leader/impaired_nodes.hpp"
 #include "core/server/leader/node_leave.hpp"
@@ -33,6 +34,8 @@ constexpr Duration longest_leave = 24h * 365 * 100;  // so that its end is a val
 constexpr std::uint32_t level_of_health_reports = 4;
 constexpr std::uint32_t level_of_devices = 4;
 constexpr std::uint32_t level_of_impairments = 5;
+constexpr std::uint32_t level_of_quick_heartbeats = 6;
+constexpr Duration longest_quick_election = 5s;
 
 std::optional<std::string> why_invalid(const std::shared_ptr<const model::Node>& registered) {
   if (registered == nullptr) return "missing node for client registration";
@@ -102,12 +105,24 @@ std::uint64_t registration_hash(const model::Node& node) {
 Nodes::Nodes(Leader& leader)
     : leader_(leader),
       heartbeats_(leader.config().heartbeats, leader.chances().heartbeats),
+      presence_(leader),
       twins_(leader.chances().twins) {}
 
 void Nodes::begin(Now now, Effects&) {
-  heartbeats_.plan_failover(leader_.state().node_count(), leader_.time_without_leader());
+  const std::optional<Duration> time_without_leader = leader_.time_without_leader();
+  heartbeats_.plan_failover(leader_.state().node_count(), time_without_leader);
+  // A leader of an earlier release has asked for no quick heartbeats.
+  const bool were_quick = leader_.knows(level_of_quick_heartbeats);
+  const bool follows_restart = leader_.follows_restart();
   leader_.state().nodes("", [&](const state::Ref<model::Node>& node) {
-    if (node->status != model::NodeStatus::down && !state::is_awaited(*node)) heartbeats_.inherit(now, node->id);
+    if (node->status == model::NodeStatus::down || state::is_awaited(*node)) return true;
+    if (were_quick && node->status == model::NodeStatus::ready && presence_.is_quick(*node)) {
+      heartbeats_.inherit_quick(now, node->id, follows_restart);
+      presence_.expect(now, *node, !time_without_leader || *time_without_leader > longest_quick_election);
+    } else {
+      heartbeats_.inherit(now, node->id);
+    }
+    if (const auto end = NodePresence::grace_end(now, *node)) heartbeats_.extend(node->id, *end);
     return true;
   });
 }
@@ -117,6 +132,7 @@ void Nodes::applied(Now, const state::Command& command, const state::Applied&, E
     for (const std::string& id : ids) {
       if (leader_.state().node(id) != nullptr) continue;
       heartbeats_.forget(id);
+      presence_.forget(id);
       twins_.forget(id);
       hashes_.erase(id);
     }
@@ -127,10 +143,11 @@ void Nodes::applied(Now, const state::Command& command, const state::Applied&, E
 
 void Nodes::wake(Now now, Effects& effects) {
   for (const std::string& node_id : heartbeats_.expired(now)) expired(now, node_id, effects);
+  presence_.wake(now, expiring_, effects);
   if (flush_updates_at_ <= now.instant) flush_updates(now, effects);
 }
 
-Instant Nodes::deadline() const { return std::min(heartbeats_.deadline(), flush_updates_at_); }
+Instant Nodes::deadline() const { return std::min({heartbeats_.deadline(), presence_.deadline(), flush_updates_at_}); }
 
 void Nodes::end(const wire::rpc::Failure& why, Effects& effects) {
   for (const Caller& caller : update_calls_) reply(caller, why, effects);
@@ -162,8 +179,8 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& 
   if (arrives) command.node.status = model::NodeStatus::ready;
   if (arrives || (known && needs_evaluation(*known, node)))
     command.evals = evaluations_of_node(leader_.state(), *known, model::EvalTrigger::node_update, now, leader_.rng());
-  const bool with_identity = is_identity_due(now, node, body.identity, body.wants_identity);
-  leader_.propose(now, std::move(command), then_heard(caller, node.id, with_identity), effects);
+  const Asking asking{is_identity_due(now, node, body.identity, body.wants_identity), presence_.is_quick(node)};
+  leader_.propose(now, std::move(command), then_heard(caller, node.id, asking), effects);
 }
 
 bool Nodes::is_client_of(Now now, const Caller& caller, const model::Node& node, std::string_view shown,
@@ -241,13 +258,21 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeHeartbeat&
       body.status != model::NodeStatus::initializing)
     return refuse(caller, FailureCode::refused, "invalid status for node", effects);
   if (body.status == model::NodeStatus::ready) undo_leave(now, *node, {body.life, false}, effects);
-  const bool with_identity = is_identity_due(now, *node, body.secret_id, body.wants_identity);
-  if (node->status == body.status) return reply_heard(now, caller, body.node_id, with_identity, effects);
+  const bool is_stopping = body.stop != wire::rpc::Stop::none;
+  const Asking asking{is_identity_due(now, *node, body.secret_id, body.wants_identity), body.is_quick || is_stopping};
+  // An agent that stops does not bring its node back.
+  if (node->status == body.status || is_stopping) {
+    const bool may_mark = node->status == model::NodeStatus::ready && !expiring_.contains(node->id);
+    if (!may_mark || !presence_.heard(now, *node, body, then_heard(caller, body.node_id, asking), effects))
+      reply_heard(now, caller, body.node_id, asking, effects);
+    return;
+  }
+  presence_.forget(body.node_id);
   state::UpdateNodeStatus command{body.node_id, body.status, std::nullopt, {}, now.wall};
   if (node->status == model::NodeStatus::down && body.status == model::NodeStatus::ready)
     command.event = node_event("Node reregistered by heartbeat", "Cluster", now);
   command.evals = evaluations_of_node(leader_.state(), *node, model::EvalTrigger::node_update, now, leader_.rng());
-  leader_.propose(now, std::move(command), then_heard(caller, body.node_id, with_identity), effects);
+  leader_.propose(now, std::move(command), then_heard(caller, body.node_id, asking), effects);
 }
 
 bool Nodes::is_second_agent(const Caller& caller, const std::string& node_id, Twins::Verdict verdict,
@@ -266,22 +291,31 @@ bool Nodes::is_second_agent(const Caller& caller, const std::string& node_id, Tw
   return true;
 }
 
-Proposal Nodes::then_heard(const Caller& caller, const std::string& node_id, bool with_identity) {
-  const auto then = [this, caller, node_id, with_identity](Now now, const Outcome& outcome, Effects& effects) {
-    if (outcome.is_applied()) reply_heard(now, caller, node_id, with_identity, effects);
+Proposal Nodes::then_heard(const Caller& caller, const std::string& node_id, Asking asking) {
+  const auto then = [this, caller, node_id, asking](Now now, const Outcome& outcome, Effects& effects) {
+    if (outcome.is_applied()) reply_heard(now, caller, node_id, asking, effects);
   };
   return {.then = then, .owed = {caller}};
 }
 
-void Nodes::reply_heard(Now now, const Caller& caller, const std::string& node_id, bool with_identity,
-                        Effects& effects) {
+Duration Nodes::renew(Now now, const model::Node& node, bool is_quick) {
+  presence_.forget(node.id);
+  // A node that is down has no time to run out.
+  if (node.status == model::NodeStatus::down) {
+    heartbeats_.forget(node.id);
+    return {};
+  }
+  if (is_quick) presence_.expect(now, node);
+  const Duration ttl = is_quick ? heartbeats_.heard_quickly(now, node.id) : heartbeats_.heard(now, node.id);
+  if (const auto end = NodePresence::grace_end(now, node)) heartbeats_.extend(node.id, *end);
+  return ttl;
+}
+
+void Nodes::reply_heard(Now now, const Caller& caller, const std::string& node_id, Asking asking, Effects& effects) {
   const auto node = leader_.state().node(node_id);
   wire::rpc::NodeHeard heard;
-  // A node that is down has no time to run out.
-  if (node && node->status == model::NodeStatus::down)
-    heartbeats_.forget(node_id);
-  else
-    heard.heartbeat_ttl = heartbeats_.heard(now, node_id);
+  heard.quick_interval = presence_.quick_interval();
+  if (node) heard.heartbeat_ttl = renew(now, *node, asking.is_quick && heard.quick_interval > Duration{});
   const Twins::Asks asks = twins_.asks(now.instant, node_id);
   heard.stamp = asks.stamp;
   if (asks.soon) heard.heartbeat_ttl = std::min(heard.heartbeat_ttl, heartbeat_when_in_doubt);
@@ -291,7 +325,7 @@ void Nodes::reply_heard(Now now, const Caller& caller, const std::string& node_i
   heard.stores_health = leader_.knows(level_of_health_reports);
   heard.wants_devices = node && node->node_resources.devices.empty() && leader_.knows(level_of_devices);
   if (node) heard.node_hash = hash_of(*node);
-  if (node && with_identity && may_sign(now.instant)) heard.identity = sign_identity(now, *node);
+  if (node && asking.with_identity && may_sign(now.instant)) heard.identity = sign_identity(now, *node);
   reply(caller, std::move(heard), effects);
 }
 
@@ -331,7 +365,7 @@ void Nodes::expired(Now now, const std::string& node_id, Effects& effects) {
       {{"node_id", node_id}, {"node_name", node->name}});
   state::UpdateNodeStatus command{node_id,
                                   patience ? model::NodeStatus::disconnected : model::NodeStatus::down,
-                                  node_event("Node heartbeat missed", "Cluster", now),
+                                  model::missed_heartbeat_event(*node, now.wall),
                                   {},
                                   now.wall};
   command.evals = evaluations_of_node(leader_.state(), *node, model::EvalTrigger::node_update, now, leader_.rng());

@@ -15,6 +15,7 @@
 #include "core/server/leader/duty.hpp"
 #include "core/server/leader/heartbeats.hpp"
 #include "core/server/leader/node_leave.hpp"
+#include "core/server/leader/node_presence.hpp"
 #include "core/server/membership/twins.hpp"
 
 namespace core::server {
@@ -37,7 +38,10 @@ class Nodes : public Duty {
   void serve(Now now, const Caller& caller, const wire::rpc::AllocsUpdate& body, Effects& effects);
 
   /// Prevents any heartbeat from expiring before `time`.
-  void wait_until(Instant time) { heartbeats_.wait_until(time); }
+  void wait_until(Instant time) {
+    heartbeats_.wait_until(time);
+    presence_.wait_until(time);
+  }
   /// Whether the command that marks this node down or disconnected is proposed, but not yet applied.
   bool is_expiring(const std::string& node_id) const { return expiring_.contains(node_id); }
   std::size_t watched() const { return heartbeats_.size(); }
@@ -48,6 +52,12 @@ class Nodes : public Duty {
   struct NodeHash {
     std::uint64_t modify_index = 0;
     std::uint64_t hash = 0;
+  };
+
+  /// What a registration or a heartbeat asks of its answer.
+  struct Asking {
+    bool with_identity = false;
+    bool is_quick = false;  // a quick heartbeat will follow
   };
 
   /// Returns NodeHeard::node_hash for a stored node.
@@ -64,13 +74,16 @@ class Nodes : public Duty {
   /// Whether the rate limit allows signing an identity now. If so, counts the signature against the limit.
   bool may_sign(Instant now);
   std::string sign_identity(Now now, const model::Node& node);
-  Proposal then_heard(const Caller& caller, const std::string& node_id, bool with_identity);
-  void reply_heard(Now now, const Caller& caller, const std::string& node_id, bool with_identity, Effects& effects);
+  Proposal then_heard(const Caller& caller, const std::string& node_id, Asking asking);
+  void reply_heard(Now now, const Caller& caller, const std::string& node_id, Asking asking, Effects& effects);
+  /// Starts the node's next TTL, and returns it.
+  Duration renew(Now now, const model::Node& node, bool is_quick);
   void undo_leave(Now now, const model::Node& node, AgentLife life, Effects& effects);
   void flush_updates(Now now, Effects& effects);
 
   Leader& leader_;
   Heartbeats heartbeats_;
+  NodePresence presence_;
   base::Samples invalidations_;
   Twins twins_;
   std::unordered_map<std::string, NodeHash> hashes_;  // a cache by node ID; never iterated

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/model/unresponsive.hpp"
+
 namespace core::server {
 namespace {
 
@@ -21,9 +23,11 @@ bool is_still_ending(const model::Allocation& alloc) {
 }
 
 // Whether an impaired node has had the time to kill the tasks one after the other, since anything was heard of them.
+// A stopped agent kills nothing.
 bool is_overdue(const model::Node& node, const model::Allocation& alloc, WallTime now) {
   const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
-  if (node.impairment.empty() || group == nullptr) return false;
+  if (node.impairment.empty() || group == nullptr || model::presence_of(node) == model::Presence::agent_stopped)
+    return false;
   Duration left = now - WallTime{alloc.modify_time} - std::chrono::seconds(5);
   const auto take = [&](Duration time) { left -= std::min(time, left); };
   take(group->shutdown_delay.value_or(Duration{}));

@@ -34,6 +34,8 @@ std::map<std::string, std::string> tags_of(const Config& config, const std::stri
   if (const HeartbeatConfig& own = config.heartbeats;
       own.min_ttl != HeartbeatConfig{}.min_ttl || own.max_per_second != HeartbeatConfig{}.max_per_second)
     tags["heartbeats"] = fmt::format("{}ms,{}", own.min_ttl / 1ms, own.max_per_second);
+  if (config.heartbeats.unlist_after != HeartbeatConfig{}.unlist_after)
+    tags["heartbeats"] += fmt::format(",{}ms", config.heartbeats.unlist_after / 1ms);
   if (config.bootstrap_expect == 1) tags["bootstrap"] = "1";
   if (config.bootstrap_expect != 0) tags["expect"] = std::to_string(config.bootstrap_expect);
   return tags;

@@ -72,6 +72,10 @@ struct NodeRegister {
 inline constexpr std::string_view other_secret_text = "node secret ID does not match";
 inline constexpr std::string_view invalid_identity_text = "the identity of the node is not valid";
 
+/// What is about to stop, in an agent's last heartbeat: the agent alone, or its machine with all tasks.
+enum class Stop { none, agent, machine };
+BOOST_DESCRIBE_ENUM(Stop, none, agent, machine)
+
 /// The heartbeat. Answered by NodeHeard; by a failure "node not found" when the servers do not know the node.
 struct NodeHeartbeat {
   std::string node_id;
@@ -80,6 +84,9 @@ struct NodeHeartbeat {
   std::uint64_t life = 0;
   std::uint64_t stamp = 0;  // the last that it was told
   bool wants_identity = false;
+  bool is_quick = false;  // the next one follows within NodeHeard::quick_interval
+  Stop stop = Stop::none;
+  Duration stop_grace{};  // with Stop::agent: how long the servers are to wait for it; zero: the leader decides
 };
 struct NodeHeard {
   Duration heartbeat_ttl{};
@@ -93,6 +100,7 @@ struct NodeHeard {
   bool wants_devices = false;  // all servers can store devices, and have none for this node
   /// Of what the servers have stored of the registration. Clients only compare it. Zero: an earlier release.
   std::uint64_t node_hash = 0;
+  Duration quick_interval{};  // between quick heartbeats; zero: the leader wants none
 };
 /// The failure that another agent under the node's ids gets.
 inline constexpr std::string_view second_agent_text = "another agent runs under this node's ID";
@@ -260,10 +268,11 @@ struct Envelope {
 
 BOOST_DESCRIBE_STRUCT(Hello, (), (version, region, name, server_id, node_id, takes_pieces))
 BOOST_DESCRIBE_STRUCT(NodeRegister, (), (node, life, introduction, identity, wants_identity))
-BOOST_DESCRIBE_STRUCT(NodeHeartbeat, (), (node_id, secret_id, status, life, stamp, wants_identity))
+BOOST_DESCRIBE_STRUCT(NodeHeartbeat, (),
+                      (node_id, secret_id, status, life, stamp, wants_identity, is_quick, stop, stop_grace))
 BOOST_DESCRIBE_STRUCT(NodeHeard, (),
                       (heartbeat_ttl, servers, index, has_leader, stamp, identity, ineligible, stores_health,
-                       wants_devices, node_hash))
+                       wants_devices, node_hash, quick_interval))
 BOOST_DESCRIBE_STRUCT(NodeLeave, (), (node_id, secret_id, life, deadline, ignore_system_jobs))
 BOOST_DESCRIBE_STRUCT(NodeAllocsWanted, (), (node_id, secret_id, min_index, max_wait, listed, takes_changes, kept_jobs))
 BOOST_DESCRIBE_STRUCT(NodeAllocs, (),

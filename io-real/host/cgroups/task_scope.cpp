@@ -21,6 +21,7 @@ namespace io_real::host {
 namespace {
 
 constexpr int systemd_timeout_ms = 60'000;
+constexpr int state_timeout_ms = 1000;
 constexpr std::chrono::seconds between_tries{10};
 constexpr std::string_view slice_suffix = ".slice";
 constexpr std::string_view is_holding = "holding\n";
@@ -35,7 +36,8 @@ struct Spawned {
 
 // Starts the command and waits until it prints `is_holding`, exits or times out. The command runs through a shell,
 // which looks the program up in PATH and sets argv[0].
-std::expected<Spawned, std::string> run_until_holding(std::vector<std::string> command) {
+std::expected<Spawned, std::string> run_until_holding(std::vector<std::string> command,
+                                                      int timeout_ms = systemd_timeout_ms) {
   command.insert(command.begin(), {"-c", R"(exec "$@")", "sh"});
   Pipe input;
   Pipe output;
@@ -54,7 +56,7 @@ std::expected<Spawned, std::string> run_until_holding(std::vector<std::string> c
   pollfd readable{.fd = output.read.get(), .events = POLLIN, .revents = 0};
   char bytes[512];
   while (out.process && !out.said.ends_with(is_holding)) {
-    const int ready = ::poll(&readable, 1, systemd_timeout_ms);
+    const int ready = ::poll(&readable, 1, timeout_ms);
     if (ready < 0 && errno == EINTR) continue;
     const auto count = ready > 0 ? ::read(readable.fd, bytes, sizeof bytes) : 0;
     if (count <= 0) break;
@@ -92,6 +94,14 @@ std::string agent_units() {
 }  // namespace
 
 bool has_systemd() { return ::access("/run/systemd/system", F_OK) == 0; }
+
+// systemd is "stopping" from the moment that shutdown.target is queued, which is before it stops any unit.
+bool is_shutting_down() {
+  if (!has_systemd()) return false;
+  const auto asked = run_until_holding({"systemctl", "is-system-running"}, state_timeout_ms);
+  if (asked) end_spawned(*asked);
+  return asked && asked->said == "stopping\n";
+}
 
 TaskScope::TaskScope(Config config) : config_(std::move(config)) {
   const std::string slice = config_.cgroup_parent.empty() ? "nomad.slice" : config_.cgroup_parent;

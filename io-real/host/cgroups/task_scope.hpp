@@ -25,6 +25,8 @@ namespace io_real::host {
 
 /// Whether systemd manages this machine.
 bool has_systemd();
+/// Whether systemd is shutting this machine down. Blocks until it responds, for at most a second.
+bool is_shutting_down();
 
 class TaskScope {
  public:

@@ -117,7 +117,7 @@ bool ends_at_once(const Action& action) {
   return core::base::holds_alternative<Restart>(action) || core::base::holds_alternative<Reformat>(action) ||
          core::base::holds_alternative<Clone>(action) || core::base::holds_alternative<Replace>(action) ||
          core::base::holds_alternative<Reboot>(action) || core::base::holds_alternative<EngineRestart>(action) ||
-         core::base::holds_alternative<OutOfMemory>(action) ||
+         core::base::holds_alternative<OutOfMemory>(action) || core::base::holds_alternative<StopAgent>(action) ||
          core::base::holds_alternative<ForgetConnections>(action) || core::base::holds_alternative<NewAddress>(action);
 }
 

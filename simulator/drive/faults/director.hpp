@@ -119,6 +119,7 @@ class Director {
   void act(const Doing& doing, const PowerLoss& loss);
   void act(const Doing& doing, const Start& start);
   void act(const Doing& doing, const Restart& restart);
+  void act(const Doing& doing, const StopAgent& stop);
   void act(const Doing& doing, const Reformat& reformat);
   void act(const Doing& doing, const RemoveData& removal);
   void act(const Doing& doing, const Backup& backup);
@@ -132,6 +133,10 @@ class Director {
   void act(const Doing& doing, const Slow& slow);
   void act(const Doing& doing, const Upgrade& upgrade);
   void start(const std::vector<NodeId>& nodes, const char* how);
+  /// Signals the agents, waits until they have ended, and starts them again when the fault is over.
+  void stop_and_start(const Doing& doing, const std::vector<NodeId>& who, bool machines_stop);
+  struct Stopping;
+  void await_stop(const std::shared_ptr<Stopping>& stopping);
   // hosts.cpp
   void begin_troubles();
   void heal_host(NodeId node);

@@ -54,9 +54,7 @@ void Director::act(const Doing& doing, const Reboot& reboot) {
   const std::vector<NodeId> who = those_up(reboot.who);
   if (who.empty()) return;
   tell(fmt::format("{} {} down for a reboot", names(who), who.size() == 1 ? "shuts" : "shut"));
-  for (const NodeId node : who) cluster_.world().shut_down(node);
-  if (!doing.lasts) return start(who, "again");
-  undo(doing, [this, who] { start(who, "again"); });
+  stop_and_start(doing, who, true);
 }
 
 std::vector<NodeId> Director::those_with_engines(const Selectors& selectors) {

@@ -50,6 +50,64 @@ void Director::act(const Doing& doing, const Restart& restart) {
   undo(doing, [this, who] { start(who, "again"); });
 }
 
+void Director::act(const Doing& doing, const StopAgent& stop) {
+  const std::vector<NodeId> who = those_up(stop.who);
+  if (who.empty()) return;
+  tell(fmt::format("the {} of {} {} stopped", who.size() == 1 ? "agent" : "agents", names(who),
+                   who.size() == 1 ? "is" : "are"));
+  stop_and_start(doing, who, false);
+}
+
+struct Director::Stopping {
+  NodeId node;
+  std::uint64_t life;
+  TrueTime kill_at;
+  bool machine_stops;
+  bool is_over;  // the fault
+  bool has_ended = false;
+};
+
+void Director::stop_and_start(const Doing& doing, const std::vector<NodeId>& who, bool machines_stop) {
+  constexpr core::Duration stop_timeout = std::chrono::seconds(90);  // systemd's default
+  io_sim::World& world = cluster_.world();
+  std::vector<std::shared_ptr<Stopping>> all;
+  for (const NodeId node : who) {
+    all.push_back(std::make_shared<Stopping>(
+        Stopping{node, world.life(node), world.now() + stop_timeout, machines_stop, !doing.lasts}));
+    // systemd sends SIGCONT too.
+    world.resume(node);
+    if (machines_stop)
+      world.announce_shutdown(node);
+    else
+      world.signal(node, core::world::Signal::terminate);
+    await_stop(all.back());
+  }
+  undo(doing, [this, all] {
+    std::vector<NodeId> ended;
+    for (const auto& one : all) {
+      one->is_over = true;
+      if (one->has_ended) ended.push_back(one->node);
+    }
+    start(ended, "again");
+  });
+}
+
+void Director::await_stop(const std::shared_ptr<Stopping>& stopping) {
+  constexpr core::Duration look = std::chrono::milliseconds(20);
+  io_sim::World& world = cluster_.world();
+  const NodeId node = stopping->node;
+  const bool still_runs = world.life(node) == stopping->life;
+  if (still_runs && world.now() < stopping->kill_at && !over_)
+    return world.at(world.now() + look, [this, stopping] { await_stop(stopping); });
+  stopping->has_ended = true;
+  if (!still_runs && world.is_up(node)) return;  // another action has started it
+  if (stopping->machine_stops)
+    world.shut_down(node);
+  else
+    world.kill(node);
+  if (stopping->is_over || (over_ && !scenario_.liveness)) start({node}, "again");
+}
+
 // What the others must be able to make good stays within what they can.
 std::vector<NodeId> Director::those_that_may_forget(const Selectors& selectors) {
   io_sim::DamageBudget budget = cluster_.world().damage();  // a copy: the world records the actual damage

@@ -104,7 +104,7 @@ bool Director::leaves_quorum(const Nemesis& nemesis) const {
                std::same_as<T, Backup> || std::same_as<T, Replace> || std::same_as<T, Pause> ||
                std::same_as<T, Leave> || std::same_as<T, DiskTorn> || std::same_as<T, SyncError> ||
                std::same_as<T, DiskFull> || std::same_as<T, Reboot> || std::same_as<T, DiskReadOnly> ||
-               std::same_as<T, DiskHang> || std::same_as<T, NoDescriptors>;
+               std::same_as<T, DiskHang> || std::same_as<T, NoDescriptors> || std::same_as<T, StopAgent>;
       },
       nemesis.action);
   if (!takes) return true;

@@ -32,7 +32,7 @@ bool has_prompt_hosts(const Scenario& scenario) {
     const auto* const trouble = core::base::get_if<ServiceTrouble>(&entry.action);
     return (trouble != nullptr && trouble->service == "plugins") ||
            is_action_among<RunJob, StopJob, OperatorCommand, Drain, PluginFault, DeviceFault, Crash, Restart, PowerLoss,
-                           Reboot>(entry.action);
+                           Reboot, StopAgent>(entry.action);
   };
   for (std::size_t place = 0; place < io_sim::services.size(); ++place)
     if (scenario.outside.calls[place].is_trouble() && io_sim::services[place].name != "plugins") return false;

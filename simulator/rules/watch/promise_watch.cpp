@@ -111,7 +111,9 @@ void PromiseWatch::handled(NodeId node, TrueTime, const core::world::Event& even
       promises_.past().granted({}, collect);
       collection_.reset();
     }
-  if (core::base::holds_alternative<core::world::Signalled>(event) && cluster_.is_client(node))
+  if (const auto* const signalled = core::base::get_if<core::world::Signalled>(&event);
+      signalled != nullptr && cluster_.is_client(node) &&
+      (signalled->signal != core::world::Signal::terminate || cluster_.plan(node).config->leave_on_terminate))
     promises_.past().leaving(cluster_.agent(node)->client()->node().id);
 }
 

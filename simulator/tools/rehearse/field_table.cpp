@@ -135,7 +135,7 @@ constexpr FieldRow rows_of_fields[] = {
      .copied = "raft_multiplier node_gc_threshold job_gc_interval job_gc_threshold eval_gc_threshold "
                "batch_eval_gc_threshold deployment_gc_threshold heartbeat_grace min_heartbeat_ttl "
                "failover_heartbeat_ttl max_heartbeats_per_second job_default_priority job_max_priority job_max_count "
-               "job_tracked_versions",
+               "job_tracked_versions unlist_after",
      .replaced = "num_schedulers",
      // The list of voters and the stored scheduler configuration already show the effect of some of these.
      .harmless = "enabled authoritative_region bootstrap_expect data_dir encrypt raft_protocol raft_snapshot_threshold "

@@ -114,6 +114,9 @@ void add_members(Replica& out, const Capture& capture, const std::string& rack_k
   // By default, a new leader of HashiCorp's Nomad waits this long for every node.
   constexpr std::chrono::nanoseconds their_failover_ttl = std::chrono::minutes(5);
   if (!capture.hashicorp_version.empty()) settings.emplace("FailoverHeartbeatTTL", their_failover_ttl.count());
+  // Nomad and earlier releases have no quick heartbeats.
+  if (!capture.hashicorp_version.empty() || (capture.knows_heartbeats && !settings.empty()))
+    settings.emplace("UnlistAfter", 0);
   out.cluster.config.said["Server"] = std::move(settings);
   out.cluster.servers.clear();
   std::map<std::string, int> uses;
