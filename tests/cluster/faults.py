@@ -2,23 +2,38 @@
 
 import contextlib
 import errno
+import itertools
 import os
 import signal
 import time
 
 import support
 from machine import output_of
+from secure_cluster import eventually
+
+AGENT_PORTS = range(4646, 4649)
+_tables = itertools.count()  # faults may overlap, so each has its own
 
 
 @contextlib.contextmanager
 def _dropping(rules):
     """`rules` has nftables matches by machine. Packets are dropped on arrival, because a sender would get an error."""
+    table = f"ip fault{next(_tables)}"
     for machine, matches in rules.items():
-        machine.in_network("nft", "add table ip fault; add chain ip fault in { type filter hook prerouting priority -300; }"
-                           + "".join(f"; add rule ip fault in {match} drop" for match in matches))
+        machine.in_network("nft", f"add table {table}; add chain {table} in {{ type filter hook prerouting priority -300; }}"
+                           + "".join(f"; add rule {table} in {match} drop" for match in matches))
     yield
     for machine in rules:
-        machine.in_network("nft", "delete table ip fault")
+        machine.in_network("nft", f"delete table {table}")
+
+
+@contextlib.contextmanager
+def stop_agent(cluster, victims):
+    for machine in victims:
+        machine.stop()
+    yield
+    for machine in victims:
+        machine.start()
 
 
 @contextlib.contextmanager
@@ -51,6 +66,25 @@ def power_loss(cluster, victims):
         machine.boot()
 
 
+@contextlib.contextmanager
+def blackout(cluster, victims):
+    """All machines lose power, and all but the victims return. The context begins with their first leader."""
+    rest = cluster.others(victims)
+    with power_loss(cluster, victims):
+        with power_loss(cluster, rest):
+            time.sleep(1)
+        eventually(next(machine for machine in rest if machine.is_server).leader, "there is a leader")
+        yield
+
+
+def cut_link(cluster, victims, only_agents=False):
+    """A partition between two machines, which all others still reach. With `only_agents`, their tasks still reach each other."""
+    ports = f"{AGENT_PORTS[0]}-{AGENT_PORTS[-1]}"
+    matches = [f"meta l4proto {{ tcp, udp }} th {end} {ports}" for end in ("sport", "dport")] if only_agents else [""]
+    return _dropping({machine: [f"ip saddr {other.ip} {match}" for match in matches]
+                      for machine, other in itertools.permutations(victims)})
+
+
 def partition(cluster, victims, sides="it | rest"):
     """The test itself reaches both sides."""
     rest, rules = cluster.others(victims), {}
@@ -62,12 +96,14 @@ def partition(cluster, victims, sides="it | rest"):
 
 
 def forget_connections(cluster, victims):
+    """Only those of agents, because a visitor's connection is too short to be forgotten."""
     rules = {}
     for machine in cluster.machines:
         peers = {other.ip for other in (cluster.others([machine]) if machine in victims else victims)}
         for line in machine.in_network("ss", "-Htn", "state", "established").splitlines():
             (_, port), (peer, peer_port) = (end.rsplit(":", 1) for end in line.split()[2:4])
-            if (peer := peer.removeprefix("[::ffff:").rstrip("]")) in peers:
+            peer = peer.removeprefix("[::ffff:").rstrip("]")
+            if peer in peers and (int(port) in AGENT_PORTS or int(peer_port) in AGENT_PORTS):
                 rules.setdefault(machine, []).append(f"ip saddr {peer} tcp sport {peer_port} tcp dport {port}")
     assert rules, "there are connections to forget"
     return _dropping(rules)

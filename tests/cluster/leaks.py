@@ -28,7 +28,7 @@ def leftovers_on(machine):
         with contextlib.suppress(OSError):
             commands.append(f"process {path.name}: " + (path / "cmdline").read_text().replace("\0", " "))
     found = [one for one in commands if not one.startswith("process 1:") and f"agent -config {machine.config}" not in one]
-    if machine.read("/v1/agent/self")["config"]["Managed"]:  # it has DNS, and so exactly one forwarder
+    if machine.is_client:  # it has DNS, and so exactly one forwarder
         found.remove(next((one for one in found if one.endswith("nomad __dns ")), "the DNS forwarder"))
     found += [line for line in (machine.root / "proc/1/mounts").read_text().splitlines() if f" {machine.data}/" in line]
     return found + machine.paths_of_allocations(machine.disk) + machine.paths_of_allocations(CGROUPS)
@@ -49,8 +49,9 @@ class Leaks:
 
     def _is_clean(self):
         server = self.cluster.servers[0]
-        for job in ("web", "agent", "work"):
-            server.request("DELETE", f"/v1/job/{job}")
+        for job in server.read("/v1/jobs"):
+            if not job["ParentID"]:
+                server.request("DELETE", f"/v1/job/{job['ID']}")
         server.put("/v1/system/gc")
         for rows in ("jobs", "allocations", "evaluations", "deployments", "services"):
             assert not (left := server.read(f"/v1/{rows}")), left

@@ -1,4 +1,4 @@
-"""Forms the cluster with `nomad cluster init` and `join`. Its certificates live for two minutes."""
+"""Forms the cluster with `nomad cluster init` and `join`."""
 
 import json
 import pathlib
@@ -9,6 +9,10 @@ from secure_cluster import SecureCluster, eventually
 
 
 class ManagedCluster(SecureCluster):
+    def __init__(self, *arguments, certificate_ttl="2m", **options):
+        self.certificate_ttl = certificate_ttl
+        super().__init__(*arguments, **options)
+
     def _form(self, client_config):
         first = self.machines[0]
         for machine in self.machines:
@@ -19,7 +23,7 @@ class ManagedCluster(SecureCluster):
             shutil.copy(machine.config, folder)
             machine.config = str(folder)
             if machine is first:
-                self.type(first, "init", "-config-dir", folder, "-certificate-ttl", "2m")
+                self.type(first, "init", "-config-dir", folder, "-certificate-ttl", self.certificate_ttl)
             else:
                 role = ["-server"] if machine.is_server else []
                 token = eventually(lambda: self.type(first, "token", "create", *role), "there is a join token")

@@ -12,11 +12,12 @@ import urllib.request
 import certificates
 import production
 import support
-from hosts import ip
+from hosts import OWN_ADDRESS, ip
 from machine import Machine
 
 SHAPES = {"combined": ("client-1", "client-2", "client-3"),
           "separate": ("server-1", "server-2", "server-3", "client-1", "client-2")}  # the names of the simulator
+DNS = f'dns {{\n enabled = true\n allow_from = ["{OWN_ADDRESS}/32"]\n}}'
 HANG = 240  # seconds; nothing that works takes this long, even on a busy machine
 
 
@@ -28,7 +29,7 @@ def eventually(look, what):
 class SecureCluster:
     """`test` is a hosts.HostsTest. Agents find the servers by their DNS names."""
 
-    def __init__(self, test, shape, program, *, records=False, client_config=""):
+    def __init__(self, test, shape, program, *, records=False, client_config=DNS):
         self.test = test
         self.authority = certificates.Authority(os.path.join(test.folder, "tls"))
         self.tls = context = ssl.create_default_context(cafile=self.authority.ca)

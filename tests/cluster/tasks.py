@@ -1,6 +1,5 @@
-"""Jobs whose tasks leave evidence outside the machines, so that no verdict depends on what the cluster reports."""
+"""The rules for tasks. They judge by the evidence that tasks leave outside the machines."""
 
-import fcntl
 import itertools
 import pathlib
 import time
@@ -10,20 +9,6 @@ from secure_cluster import eventually
 from users import ask
 
 RETRY = 'reschedule {\n unlimited = true\n attempts = 0\n delay = "5s"\n delay_function = "constant"\n}'
-
-
-def web_job(name, *, port=None, before="", **parts):
-    """A web server with a registered service."""
-    group = f"""
-    network {{
-      port "http" {{ {f"static = {port}" if port else ""} }}
-    }}
-    service {{
-      name     = "{name}"
-      provider = "nomad"
-      port     = "http"
-    }}"""
-    return support.job(name, before + "exec busybox httpd -f -p $NOMAD_PORT_http", group=group, **parts)
 
 
 class Causes:
@@ -40,32 +25,16 @@ class Causes:
 
 
 class Services:
-    """Services return to their count, and no task ends without a cause. A task locks a file for as long as it runs."""
+    """No task of the site ends without a cause."""
 
-    def __init__(self, cluster, causes):
-        self.causes, self.ended = causes, {}
-        self.counts = {"web": 3, "agent": len(cluster.clients)}
-        self.folder = pathlib.Path(cluster.test.folder, "services")
-        self.folder.mkdir()
-        lock = (f"f=$(mktemp {self.folder}/${{NOMAD_JOB_ID}}_${{node.unique.name}}_${{NOMAD_ALLOC_ID}}_XXXXXX); "
-                "exec 9>$f; flock 9; mv $f $f.locked; ")
-        cluster.submit(web_job("web", before=lock, count=3))
-        cluster.submit(web_job("agent", before=lock, kind="system"))
-        self.steps = [(self.running, 0.5)]
+    def __init__(self, website, causes):
+        self.website, self.causes, self.ended = website, causes, {}
+        self.steps = [(self.note_ends, 0.5)]
 
-    def running(self):
-        counts = dict.fromkeys(self.counts, 0)
-        for path in self.folder.glob("*.locked"):
-            with open(path) as file:
-                try:
-                    fcntl.flock(file, fcntl.LOCK_SH | fcntl.LOCK_NB)
-                    self.ended.setdefault(path.stem, time.time())
-                except BlockingIOError:
-                    counts[path.name.split("_")[0]] += 1
-        return counts
-
-    def wait_for_counts(self):
-        eventually(lambda: self.running() == self.counts, f"exactly these tasks run: {self.counts}")
+    def note_ends(self):
+        for name, _, runs in self.website.tasks():
+            if not runs:
+                self.ended.setdefault(name, time.time())
 
     def judge(self):
         for task, at in self.ended.copy().items():

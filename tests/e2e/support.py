@@ -353,7 +353,7 @@ plugin "raw_exec" {{
         return wait_until(look, f"the task of {alloc['Name']} tells its process (start {start})")
 
 
-def job(name, script="echo pid $$; exec sleep 3600", kind="service", count=1, group="", task="", more=""):
+def job(name, script="echo pid $$; exec sleep 3600", kind="service", count=1, group="", task="", more="", memory=10):
     """A job file with one group `work` of `count` and one raw_exec task `main` that runs `script` in a shell."""
     return f"""
 job "{name}" {{
@@ -384,7 +384,7 @@ job "{name}" {{
       }}
       resources {{
         cpu    = 20
-        memory = 10
+        memory = {memory}
       }}
       {task}
     }}
