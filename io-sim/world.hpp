@@ -150,6 +150,8 @@ class World {
   bool is_up(NodeId node) const { return nodes_[node]->machine != nullptr; }
   /// Counts the starts and ends of the node's process: another number is another life.
   std::uint64_t life(NodeId node) const { return nodes_[node]->life; }
+  /// False from a power loss or a shutdown until the next start.
+  bool has_power(NodeId node) const { return nodes_[node]->powered; }
   bool is_paused(NodeId node) const { return nodes_[node]->paused; }
   /// Since when its process has run without standing still, if it runs.
   TrueTime runs_since(NodeId node) const { return nodes_[node]->runs_since; }

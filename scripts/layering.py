@@ -74,6 +74,7 @@ SIMULATOR = {
     "rules/tasks": "rules rules/coverage rules/jobs worlds/cluster",
     "rules/cluster": "rules rules/api/values.hpp rules/coverage rules/jobs rules/tasks scenario worlds/cluster",
     "rules/rest": "rules/judging.hpp",
+    "rules/visitors": "rules worlds/cluster",
     "rules/watch": "rules rules/cluster rules/coverage rules/gossip rules/jobs rules/raft rules/rest rules/tasks scenario "
                    "worlds/cluster",
     "report/page": "",
@@ -82,6 +83,7 @@ SIMULATOR = {
     "drive/api": "drive/generated rules/api",
     "drive/expect": "rules/judging.hpp scenario worlds/cluster",
     "drive/faults": "drive/expect report/story.hpp rules rules/raft scenario worlds/cluster",
+    "drive/visitors": "rules rules/coverage rules/visitors scenario worlds/cluster",
     "drive/workload": "drive/api drive/faults drive/generated report/story.hpp rules rules/api rules/coverage rules/watch "
                       "rules/raft/trust.hpp scenario worlds/cluster",
     "property": "rules/gossip rules/raft/safety",
@@ -91,7 +93,8 @@ SIMULATOR = {
     "worlds/gossip": "property worlds",
     "worlds/leader": "drive/generated rules/jobs rules/rest worlds",
     "worlds/raft": "property rules/raft/steps worlds",
-    "run": "drive/expect drive/faults drive/generated drive/workload report rules rules/cluster rules/watch scenario worlds/cluster",
+    "run": "drive/expect drive/faults drive/generated drive/visitors drive/workload report rules rules/cluster rules/watch scenario "
+           "worlds/cluster",
     "search": "run scenario worlds worlds/api worlds/gossip worlds/leader worlds/raft",
     "search/explore": "property",
     "mutants": "run search worlds/gossip",

@@ -12,6 +12,24 @@ namespace json = boost::json;
 
 constexpr int report_format = 1;
 
+json::object visitors_of(const VisitsByName& all) {
+  const auto seconds = [](std::optional<core::Duration> span) -> json::value {
+    if (!span) return nullptr;
+    return static_cast<double>(std::chrono::round<std::chrono::milliseconds>(*span).count()) / 1000;
+  };
+  json::object out;
+  for (const auto& [name, visits] : all) {
+    json::object excuses;
+    for (const auto& [excuse, span] : visits.excuses) excuses[excuse] = seconds(span);
+    out[name] = json::object{{"visited_seconds", seconds(visits.visited)},
+                             {"failed_seconds", seconds(visits.failed)},
+                             {"first_failure_seconds", seconds(visits.first_failure)},
+                             {"last_failure_seconds", seconds(visits.last_failure)},
+                             {"excuses", std::move(excuses)}};
+  }
+  return out;
+}
+
 json::object seed_of(const SeedOutcome& seed) {
   static constexpr const char* how[] = {"held", "fell", "not-deterministic", "unproven"};
   json::object out;
@@ -33,6 +51,7 @@ json::object seed_of(const SeedOutcome& seed) {
   out["clients"] = seed.clients;
   out["virtual_ns"] = seed.virtual_time.count();
   out["seconds"] = seed.wall_seconds;
+  if (!seed.visits.empty()) out["visitors"] = visitors_of(seed.visits);
   return out;
 }
 
@@ -57,6 +76,7 @@ std::string json_text(const Report& report) {
     out["not_deterministic"] = scenario.not_deterministic;
     out["seconds"] = scenario.wall_seconds;
     out["node_seconds"] = scenario.node_seconds;
+    if (!scenario.visits.empty()) out["visitors"] = visitors_of(scenario.visits);
     json::object coverage;
     for (const auto& [point, count] : scenario.coverage) coverage[point] = count;
     out["coverage"] = std::move(coverage);

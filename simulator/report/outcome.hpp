@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/base/time.hpp"
+#include "simulator/scenario/visitors.hpp"
 
 namespace simulator::report {
 
@@ -34,6 +35,7 @@ struct SeedOutcome {
   std::size_t clients = 0;
   core::Duration virtual_time{};
   double wall_seconds = 0;
+  VisitsByName visits{};
 };
 
 /// A coverage point that was required and not reached, and where: "file:line:column".
@@ -67,6 +69,7 @@ struct ScenarioOutcome {
   std::map<std::string, std::uint64_t> coverage;
   double wall_seconds = 0;
   double node_seconds = 0;  // virtual, of all nodes
+  VisitsByName visits{};    // the worst of each visitor
 
   std::uint64_t seeds() const { return held + unproven + fell + not_deterministic; }
   /// A campaign that ended early has no `never_placed`, but must not pass for one that held if none of its runs did.

@@ -12,6 +12,7 @@
 #include "core/describe/text.hpp"
 #include "simulator/drive/expect/expectations.hpp"
 #include "simulator/drive/faults/director.hpp"
+#include "simulator/drive/visitors/visitors.hpp"
 #include "simulator/drive/workload/api_users.hpp"
 #include "simulator/drive/workload/dns_queries.hpp"
 #include "simulator/drive/workload/enrolments.hpp"
@@ -108,6 +109,10 @@ class Run {
     for (NodeId node = 0; node < cluster_.size(); ++node) world_.disk(node).faults() = faults;
     if (scenario_.registers) registers_.emplace(cluster_, *scenario_.registers, choices_);
     if (scenario_.uptime) uptime_.emplace(cluster_, *scenario_.uptime, operator_, faults_, choices_);
+    if (!scenario_.visitors.empty()) {
+      visitors_.emplace(cluster_, scenario_, [this]() -> const auto& { return watch_.jobs().promises().state(); });
+      expectations_.set_visits(visitors_->visits());
+    }
     if (scenario_.api) api_users_.emplace(cluster_, *scenario_.api, faults_, story_, choices_);
     if (scenario_.cluster.managed)
       enrolments_.emplace(cluster_, *scenario_.cluster.managed, operator_, faults_, choices_);
@@ -152,6 +157,7 @@ class Run {
     else if (stopped_)
       result.verdict = Verdict::stopped;
     result.judgements = Judging::take();
+    if (visitors_) result.visits = visitors_->visits();
     result.seed = options_.seed;
     result.lineage = lineage_of(options_);
     if (until_ < scenario_.until) result.until = until_;
@@ -185,6 +191,7 @@ class Run {
     world_.watch(&watch_);
     world_.watch(&happenings_);
     world_.watch(&expectations_);
+    if (visitors_) world_.watch(&*visitors_);
     if (options_.timeline != nullptr) world_.watch(&recorder_.emplace(cluster_));
     if (options_.visitor != nullptr) options_.visitor->enter({world_, cluster_, choices_, watch_});
     if (options_.marks != nullptr) world_.watch(&marker_.emplace(world_, *options_.marks));
@@ -203,6 +210,7 @@ class Run {
     coverage::Coverage out = watch_.coverage();
     if (api_users_) out.add(api_users_->coverage());
     if (registers_) out.add(registers_->coverage());
+    if (visitors_) out.add(visitors_->coverage());
     return out;
   }
 
@@ -255,6 +263,17 @@ class Run {
   // While faults last, a future can move their end forward.
   TrueTime in_this_phase(TrueTime time) const { return coverage_until_ ? time : std::min(time, TrueTime{} + until_); }
 
+  // The rules that a workload or the scenario judges. The text is null while they hold.
+  std::pair<const char*, const std::string*> failure_of_drivers() const {
+    if (registers_ && registers_->fallen()) return {"LIN", &*registers_->fallen()};
+    if (uptime_ && uptime_->failure()) return {"UPTIME", &*uptime_->failure()};
+    if (visitors_ && visitors_->failure()) return {"VISITOR", &*visitors_->failure()};
+    if (enrolments_ && enrolments_->failure()) return {"MEMBERS", &*enrolments_->failure()};
+    if (expectations_.fallen()) return {"EXPECT", &*expectations_.fallen()};
+    if (director_->failed_command()) return {"COMMAND", &*director_->failed_command()};
+    return {};
+  }
+
   // False when the run is over before that.
   bool play_until(TrueTime until, RunResult& result) {
     constexpr std::uint64_t steps_between_looks = 256;  // at the real clock
@@ -273,24 +292,8 @@ class Run {
         result.violations.push_back(*watch_.violation());
         return false;
       }
-      if (registers_ && registers_->fallen()) {
-        result.violations.push_back({"LIN", world_.now(), *registers_->fallen()});
-        return false;
-      }
-      if (uptime_ && uptime_->failure()) {
-        result.violations.push_back({"UPTIME", world_.now(), *uptime_->failure()});
-        return false;
-      }
-      if (enrolments_ && enrolments_->failure()) {
-        result.violations.push_back({"MEMBERS", world_.now(), *enrolments_->failure()});
-        return false;
-      }
-      if (expectations_.fallen()) {
-        result.violations.push_back({"EXPECT", world_.now(), *expectations_.fallen()});
-        return false;
-      }
-      if (director_->failed_command()) {
-        result.violations.push_back({"COMMAND", world_.now(), *director_->failed_command()});
+      if (const auto [rule, what] = failure_of_drivers(); what != nullptr) {
+        result.violations.push_back({rule, world_.now(), *what});
         return false;
       }
       if (!director_->scenario_error().empty()) {
@@ -446,6 +449,7 @@ class Run {
   std::optional<Enrolments> enrolments_;
   std::optional<Registers> registers_;
   std::optional<Uptime> uptime_;
+  std::optional<Visitors> visitors_;
   std::deque<GeneratedSteps> generated_;  // by region
   core::Duration until_ = std::min(scenario_.until, options_.until.value_or(scenario_.until));
   std::uint64_t offered_event_ = 0;

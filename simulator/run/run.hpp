@@ -103,6 +103,7 @@ struct RunResult {
 
   Judgements judgements{};
   std::map<std::string, std::uint64_t> situations{};  // a small world's coverage
+  VisitsByName visits{};
 
   /// No invariant failed, but a job was never placed, and the scenario did not expect that.
   bool unproven() const { return placements.unproven(); }

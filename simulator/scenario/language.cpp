@@ -10,6 +10,7 @@
 #include "simulator/scenario/host_keys.hpp"
 #include "simulator/scenario/node_names.hpp"
 #include "simulator/scenario/rules.hpp"
+#include "simulator/scenario/visitor_keys.hpp"
 
 namespace simulator {
 namespace {
@@ -412,6 +413,7 @@ void describe(Keys<Scenario>& keys) {
       .key("workload", &Scenario::workload, "generated jobs and operator actions")
       .key("uptime", &Scenario::uptime,
            "users who write, run jobs and download files, and expect that to work in time while one machine is broken")
+      .key("visitors", &Scenario::visitors, "programs that keep sending requests to a service, by name (VISITOR)")
       .key("swarm", &Scenario::swarm, "settings that vary with the seed")
       .key("until", &Scenario::until, "when injected faults end, except clock changes")
       .key("settle", &Scenario::settle, "time for recovery after `until` and a workload's `rest`")

@@ -72,6 +72,7 @@ class Names {
     for (const GroupLinkPlan& link : scenario_.network.between)
       for (const Selectors* side : {&link.from, &link.to})
         for (const Selector& selector : *side) check_fixed(selector);
+    for (const auto& [name, visitor] : scenario_.visitors) check_visitor_names(visitor);
     for (const Expectation& expectation : scenario_.expect) check_expectation(expectation);
     for (const Requirement& requirement : scenario_.require) check_point(requirement);
     check_bootstrap();
@@ -267,6 +268,22 @@ class Names {
     }
   }
 
+  void check_visitor_names(const VisitorPlan& visitor) {
+    if (visitor.job.ends_with('*'))
+      jobs_.check_pattern(visitor.place, visitor.job, reading_);
+    else
+      check_job(visitor.place, visitor.job);
+    for (const std::string& name : visitor.on.all)
+      if (!nodes_.contains(name)) unknown_node(visitor.place, name);
+  }
+
+  void check_visitor_exists(Place place, const std::string& name) {
+    if (scenario_.visitors.contains(name)) return;
+    std::vector<std::string_view> known;
+    for (const auto& visitor : scenario_.visitors) known.push_back(visitor.first);
+    reading_.fail(place, fmt::format("\"{}\"", name), "a name in \"visitors:\"", nearest(name, known));
+  }
+
   void check_expectation(const Expectation& expectation) {
     core::base::visit(
         [&]<class T>(const T& one) {
@@ -279,6 +296,7 @@ class Names {
               check_job(expectation.place, one.job);
             check_region(expectation.place, one.region);
           }
+          if constexpr (std::same_as<T, VisitorExpected>) check_visitor_exists(expectation.place, one.visitor);
           if constexpr (std::same_as<T, Eventually>)
             if (one.after) check_happening(*one.after);
         },

@@ -14,6 +14,9 @@ inline constexpr std::string_view heal_job = "nomad-sim-heal";
 /// A register is a job called this and a number, from 1 on.
 inline constexpr std::string_view register_prefix = "register-";
 
+/// The job and the service of the key `uptime`, and the name of its visitor.
+inline constexpr const char* uptime_service = "uptime";
+
 /// Such a job may be one that cannot run: the promises judge it, and not the rules for a scenario's own jobs.
 inline bool is_generated(const Scenario& scenario, std::string_view job_id) {
   if (scenario.api && job_id.starts_with(api_users::job_prefix)) return true;

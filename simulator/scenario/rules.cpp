@@ -19,6 +19,7 @@
 #include "simulator/scenario/job_files.hpp"
 #include "simulator/scenario/language.hpp"
 #include "simulator/scenario/node_names.hpp"
+#include "simulator/scenario/own_jobs.hpp"
 #include "simulator/scenario/swarm.hpp"
 
 namespace simulator {
@@ -391,6 +392,9 @@ static void check_api_is_alone(const Scenario& scenario, const yaml::Value& valu
 }
 
 void check_scenario(Scenario& scenario, const yaml::Value& value, Reading& reading) {
+  if (scenario.uptime)
+    scenario.visitors.try_emplace(
+        uptime_service, VisitorPlan{.service = uptime_service, .via = "api", .every = std::chrono::seconds(2)});
   check_ends(scenario, value, reading);
   if (!reading.failed() && scenario.api) check_api_is_alone(scenario, value, reading);
   if (!reading.failed()) resolve_member_names(scenario);

@@ -21,6 +21,7 @@
 #include "simulator/scenario/selector.hpp"
 #include "simulator/scenario/settings.hpp"
 #include "simulator/scenario/values.hpp"
+#include "simulator/scenario/visitors.hpp"
 #include "simulator/scenario/yaml.hpp"
 
 namespace simulator {
@@ -353,7 +354,7 @@ struct JobAtTheEnd {
 };
 struct Expectation {
   Place place;
-  std::variant<AtTheEnd, Always, Never, Eventually, CountOf, JobAtTheEnd, Logs, NoWarning> what;
+  std::variant<AtTheEnd, Always, Never, Eventually, CountOf, JobAtTheEnd, Logs, NoWarning, VisitorExpected> what;
 };
 
 /// A coverage point that a campaign must have reached.
@@ -406,6 +407,7 @@ struct Scenario {
   std::map<std::string, Place> variable_places{};
   std::map<std::string, std::string> inline_files{};  // also in `files`, by their resolved paths
   std::optional<UptimePlan> uptime{};
+  std::map<std::string, VisitorPlan> visitors{};
 
   /// "scenarios/a.yaml:3".
   std::string line_of(const Place& place) const;

@@ -34,14 +34,15 @@ class Codec {
   void field(Tally& v) {
     (*this)(v.scenario, v.held, v.unproven, v.fell, v.not_deterministic, v.run_seconds, v.virtual_seconds,
             v.node_seconds, v.events, v.reached, v.totals, v.totals_until, v.placements.placed, v.placements.missing,
-            v.judgements, v.features);
+            v.judgements, v.features, v.visits);
   }
   void field(Group& v) { (*this)(v.count, v.first.round, v.first.difference, v.first.result); }
   void field(RunResult& v) {
     (*this)(v.verdict, v.violations, v.seed, v.lineage, v.trace_hash, v.events, v.servers, v.clients, v.virtual_time,
             v.wall_seconds, v.placements.unplaced, v.placements.placed, v.error, v.coverage, v.coverage_until,
-            v.future);
+            v.future, v.visits);
   }
+  void field(Visits& v) { (*this)(v.visited, v.failed, v.first_failure, v.last_failure, v.excuses); }
   void field(Future& v) { (*this)(v.event, v.number, v.until); }
   void field(coverage::Coverage& v) {
     for (std::size_t place = 0; place < coverage::point_count; ++place) v.set_count_at(place, word(v.count_at(place)));

@@ -202,6 +202,7 @@ class Hunt {
       tally.totals[name] += times;
     }
     for (const auto& [name, times] : result.judgements) tally.judgements[name] += times;
+    for (const auto& [name, visits] : result.visits) tally.visits[name].keep_worst(visits);
     for (const Points* counts : {&points, &result.judgements})
       for (const auto& [name, times] : *counts)
         if (times > 0) tally.features.insert(fmt::format("{}/{}", name, std::bit_width(times)));
@@ -253,6 +254,7 @@ void Tally::add(const Tally& other, std::uint64_t first_round) {
   for (const auto& [name, count] : other.totals) totals[name] += count;
   for (const auto& [name, count] : other.totals_until) totals_until[name] += count;
   for (const auto& [name, count] : other.judgements) judgements[name] += count;
+  for (const auto& [name, seen] : other.visits) visits[name].keep_worst(seen);
   features.insert(other.features.begin(), other.features.end());
   placements.add(other.placements, first_round);
 }

@@ -64,6 +64,7 @@ struct Tally {
   checkers::PlacementTally placements;
   Judgements judgements{};
   std::set<std::string> features{};  // each point, rule and excuse, with the magnitude of its count in some run
+  VisitsByName visits{};             // the worst of each visitor
   std::uint64_t runs() const { return held + unproven + fell + not_deterministic; }
   /// Adds other runs of the same scenario, whose round 0 is `first_round` here.
   void add(const Tally& other, std::uint64_t first_round);

@@ -195,6 +195,13 @@ std::optional<std::string> Expectations::wrong_at_the_end(const Expectation& exp
                          progress.counts[0], count->is.low);
   } else if (const auto* logs = core::base::get_if<Logs>(&expectation.what)) {
     if (!progress.is_logged) return fmt::format("{}: no agent has logged \"{}\"", line, logs->text);
+  } else if (const auto* visitor = core::base::get_if<VisitorExpected>(&expectation.what)) {
+    const Visits visits = visits_ != nullptr ? visits_->at(visitor->visitor) : Visits{};
+    const Span allowed = visitor->fails_for.value_or(Span{{}, core::Duration::max()});
+    if (!judged(visits.failed < visits.visited && allowed.low <= visits.failed && visits.failed <= allowed.high &&
+                    !(visitor->not_after && visits.last_failure > visitor->not_after),
+                "EXPECT"))
+      return fmt::format("{}: not as expected of the visitor {}: {}", line, visitor->visitor, visits.text());
   } else if (const auto* job = core::base::get_if<JobAtTheEnd>(&expectation.what)) {
     for (const auto& [kind, wanted, word] : {std::tuple{Quantity::Kind::job_running, job->running, "running"},
                                              std::tuple{Quantity::Kind::job_serving, job->serving, "serving"},

@@ -22,6 +22,8 @@ class Expectations final : public io_sim::Watcher {
   const std::optional<std::string>& fallen() const { return fallen_; }
   /// Something else that must hold did not, such as an operator's command.
   void fall(std::string what);
+  /// Names what the visitors have seen so far, which must outlive this object.
+  void set_visits(const VisitsByName& visits) { visits_ = &visits; }
   /// What does not hold at the end, or not yet.
   std::vector<std::string> missing() const;
 
@@ -54,6 +56,7 @@ class Expectations final : public io_sim::Watcher {
   std::vector<core::state::State> known_;  // by region: the newest state that a server has had
   bool looks_ = false;                     // something has to be looked at while it runs
   bool reads_logs_ = false;
+  const VisitsByName* visits_ = nullptr;
   struct Counted {
     std::optional<std::uint64_t> value;
     std::uint64_t index = 0;  // of the last change of an allocation or a node

@@ -3,12 +3,12 @@
 #include <fmt/core.h>
 
 #include <algorithm>
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "core/describe/text.hpp"
 #include "simulator/rules/judging.hpp"
 #include "simulator/rules/sound.hpp"
+#include "simulator/scenario/own_jobs.hpp"
 #include "simulator/worlds/cluster/serving.hpp"
 
 namespace simulator {
@@ -19,9 +19,7 @@ using namespace std::chrono_literals;
 constexpr core::Duration uptime_tick = 250ms;
 constexpr std::uint64_t ticks_per_job = 48;
 constexpr std::uint64_t ticks_per_download = 120;
-constexpr core::Duration time_to_unlist = 15s;
 constexpr core::Duration time_to_vote_again = 30s;
-constexpr const char* lasting_service = "uptime";
 constexpr const char* dump_path = "main/local/dump";
 constexpr std::size_t download_bytes = 1'000'000;
 
@@ -84,7 +82,7 @@ void Uptime::tick() {
   }
   // The tasks write their dumps a moment before a user asks for one.
   if (++ticks_ % ticks_per_download == ticks_per_job)
-    for (const auto& alloc : instances_of(lasting_service))
+    for (const auto& alloc : instances_of(uptime_service))
       world_.host(*cluster_.find(alloc->node_name))
           .on(core::world::WriteTaskFile{
               .key = {alloc->id, "main"}, .path = dump_path, .bytes = std::string(download_bytes, 'x')});
@@ -163,7 +161,7 @@ std::vector<core::state::Ref<core::model::Allocation>> Uptime::instances_of(cons
 void Uptime::look_at_services() {
   const auto is_usable = [&](NodeId node) { return cluster_.region_of(node) == 0 && !unsound_.contains(node); };
   if (std::ranges::none_of(cluster_.client_nodes(), is_usable)) return;
-  if (ticks_ == 0) submit(lasting_service, 3);
+  if (ticks_ == 0) submit(uptime_service, 3);
   if (ticks_ % ticks_per_job == 1) submit(fmt::format("uptime-{}", ticks_ / ticks_per_job + 1), 2);
   for (auto next = services_.begin(); next != services_.end();) {
     const auto one = next++;
@@ -174,7 +172,7 @@ void Uptime::look_at_services() {
       if (is_late(service.complete_at, plan_.services))
         fail(fmt::format("the job {} has only {} of {} instances after {}", id, serving, service.count,
                          core::describe::duration_text(plan_.services)));
-    } else if (id == lasting_service) {
+    } else if (id == uptime_service) {
       service.complete_at = world_.now();
     } else {
       api_.request("DELETE", "/v1/job/" + id, "", [](const Operator::Answer&) {});
@@ -208,19 +206,10 @@ void Uptime::look_at_server(NodeId server) {
         is_late(world_.runs_since(server), time_to_vote_again))
       fail(fmt::format("Raft still has the old address of {}", cluster_.name(server)));
   }
-  if (world_.is_up(server) || !is_late({}, time_to_unlist)) return;
-  world_.ask(*leader, request("GET", fmt::format("/v1/service/{}?serving=true", lasting_service)),
-             [this, ip](const std::optional<core::world::ApiAnswered>& answer) {
-               if (!answer || answer->status != 200) return;
-               const boost::json::array listed = boost::json::parse(answer->body).as_array();
-               const auto is_dead = [&](const auto& one) { return one.at("Address").as_string() == ip; };
-               if (std::ranges::any_of(listed, is_dead) && !std::ranges::all_of(listed, is_dead))
-                 fail(fmt::format("an instance on the dead machine {} is still listed as serving", ip));
-             });
 }
 
 void Uptime::download() {
-  const auto instances = instances_of(lasting_service);
+  const auto instances = instances_of(uptime_service);
   const NodeId agent = machines_[chance_.below(machines_.size())];
   if (instances.empty() || unsound_.contains(agent)) return;
   const auto& alloc = instances[chance_.below(instances.size())];

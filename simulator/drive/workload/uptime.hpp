@@ -5,12 +5,12 @@
 // - A service returns to its count, and a new job starts, within UptimePlan::services. An operator may drain the broken
 //   machine meanwhile.
 // - No other node is marked down, nor one that only has a slow link.
-// - The instances on a dead server's machine leave the list of serving instances within 15 s, if others serve.
 // - Raft has a server's new address within 30 s.
 // - A download arrives whole or visibly fails. Over a slow link it arrives.
 //
 // Each time counts from the last fault. A machine that has been broken stays excused, and once a second one breaks,
-// only downloads are judged. Only the first region is looked at.
+// only downloads are judged. Only the first region is looked at. The lists of the service have a visitor as their
+// judge.
 #pragma once
 
 #include <map>

@@ -107,6 +107,7 @@ function sideEffects(details, tag) {
     titled(tag, "Chains", firstAndRest(details.chains, some => some.map(chain))),
     titled(tag, "Data", firstAndRest(details.data, some => some.map(data))),
     titled(tag, "Preempted", firstAndRest(details.preempted, bullets)),
+    titled(tag, "Visitors", firstAndRest(details.visitors, bullets)),
   ];
 }
 

@@ -191,6 +191,17 @@ inline constexpr std::string_view points[] = {
     "a reservation of devices failed",
     "a node reported an unhealthy device",
     "an allocation was evicted for its devices",
+    // visitors
+    "a visitor was served by way of DNS",
+    "a visitor was served by way of a template",
+    "a visitor was served by way of a balancer",
+    "a visitor was served by way of the API",
+    "a visitor was served by an instance whose agent was stopped",
+    "a visitor's request failed",
+    // what is kept in doubt
+    "a DNS standby named an instance",
+    "a DNS answer named a last known instance",
+    "a failed third voter kept its vote",
 };
 inline constexpr std::size_t point_count = std::size(points);
 

@@ -228,6 +228,8 @@ constexpr RuleRow cluster_rows[] = {
      "In a managed cluster, no spent token or revoked key gets in, and all other machines get valid certificates."},
     {"LIN", "Reads and writes are linearizable."},
     {"UPTIME", "While one machine is broken, writes succeed and services run in time. No cut download looks complete."},
+    {"VISITOR",
+     "A visitor's request fails only while no working instance can be reached, or within the time for that fault."},
     {"READS", "Default API reads are linearizable, and return what was written."},
     {"WRITES", "API writes take effect once and stay. Invalid and conflicting writes change nothing."},
     {"WATCH", "A blocking query returns when its result changes or its wait is over."},

@@ -70,6 +70,7 @@ void print_tally(const search::Tally& tally, bool all_points) {
              tally.unproven == 0 ? "" : fmt::format(", {} unproven", tally.unproven),
              tally.not_deterministic == 0 ? "" : fmt::format(", {} not deterministic", tally.not_deterministic),
              reached, tally.reached.size(), rarest(tally));
+  for (const auto& [name, visits] : tally.visits) fmt::print("  visitor {}, at worst: {}\n", name, visits.text());
   if (!all_points) return;
   for (const auto& [name, runs] : tally.reached)
     fmt::print("  {:>8} times in {:>6}  {}\n", tally.totals.at(name), counted(runs, "run"), name);

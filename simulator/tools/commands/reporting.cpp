@@ -128,6 +128,7 @@ report::SeedOutcome outcome_of(const RunResult& result, const report::Timeline& 
   out.clients = result.clients;
   out.virtual_time = result.virtual_time;
   out.wall_seconds = result.wall_seconds;
+  out.visits = result.visits;
   return out;
 }
 
@@ -139,6 +140,7 @@ void add_only_run(report::ScenarioOutcome& scenario, report::SeedOutcome seed, c
   scenario.not_deterministic = seed.how == report::SeedOutcome::How::not_deterministic ? 1 : 0;
   for (const auto& [point, count] : search::points_of(result)) scenario.coverage[std::string(point)] = count;
   scenario.wall_seconds = result.wall_seconds;
+  scenario.visits = result.visits;
   scenario.node_seconds =
       static_cast<double>(result.virtual_time.count()) / 1e9 * static_cast<double>(result.servers + result.clients);
   scenario.kept.push_back(std::move(seed));
@@ -152,6 +154,7 @@ void add_tally(report::ScenarioOutcome& scenario, const search::Tally& tally) {
   for (const auto& [point, count] : tally.totals) scenario.coverage[std::string(point)] = count;
   scenario.wall_seconds = tally.run_seconds;
   scenario.node_seconds = tally.node_seconds;
+  scenario.visits = tally.visits;
 }
 
 std::string cannot_be_written(const ReportSettings& settings, const std::string& folder) {

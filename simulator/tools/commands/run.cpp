@@ -43,6 +43,15 @@ void print_numbers(const RunResult& result, std::FILE* told) {
                seconds * static_cast<double>(result.servers + result.clients) / result.wall_seconds);
 }
 
+void print_visits(const RunResult& result, bool quiet, std::FILE* told) {
+  for (const auto& [name, visits] : result.visits) {
+    print_safely(told, "  visitor {}: {}\n", name, visits.text());
+    if (quiet) continue;
+    for (const auto& [excuse, span] : visits.excuses)
+      print_safely(told, "    {:.1f} s: {}\n", std::chrono::duration<double>(span).count(), excuse);
+  }
+}
+
 void print_not_reached(const Scenario& scenario, const RunResult& result, std::FILE* told) {
   for (const Requirement& requirement : scenario.require) {
     const std::size_t place = coverage::find_point(requirement.point).value();
@@ -85,6 +94,7 @@ int run_one(const RunSettings& settings, const Scenario& scenario) {
     print_safely(told, "{:>12}  {} fell: {}\n", time_text(violation.at), violation.invariant, violation.what);
   print_safely(told, "{}: {}  seed {}  trace {:016x}\n", scenario.name, verdict_word(result), seed, result.trace_hash);
   print_unplaced(result, settings.quiet, told);
+  print_visits(result, settings.quiet, told);
   if (!settings.quiet) print_numbers(result, told);
   if (!settings.quiet) print_not_reached(scenario, result, told);
   std::string difference;

@@ -61,6 +61,7 @@ std::string story_text(const Outcome& outcome, bool verbose) {
   SideEffects effects;
   effects.add(outcome, "");
   return out + table_text(move_rows(outcome), verbose) + "\n" + effects.text(verbose) +
+         labelled_lines("Visitor: ", visitor_texts(outcome), verbose) +
          labelled_lines("", rollout_texts(outcome), true) + leader_text(outcome) + "\n";
 }
 

@@ -48,6 +48,7 @@ JsonObject details_of(const Outcome& outcome) {
           {"chains", std::move(chains)},
           {"data", std::move(data)},
           {"preempted", list_of_texts(preemption_texts(outcome))},
+          {"visitors", list_of_texts(visitor_texts(outcome))},
           {"groups", list_of_rows(group_rows(outcome))}};
 }
 

@@ -6,6 +6,7 @@
 
 #include "core/model/unresponsive.hpp"
 #include "simulator/report/story.hpp"
+#include "simulator/worlds/cluster/listed.hpp"
 #include "simulator/worlds/cluster/serving.hpp"
 
 namespace simulator::rehearse {
@@ -110,6 +111,7 @@ void Observer::committed(const core::state::Command& command) {
 void Observer::look() {
   const bool cuts_changed = cluster_.world().network().cuts_changed_at() >= looked_;
   const Duration passed = cluster_.world().now() - std::exchange(looked_, cluster_.world().now());
+  const std::uint64_t index = state_.index();
   look_at_leader();
   if (!leader_) leaderless_for_ += passed;
   look_at_jobs();
@@ -134,7 +136,26 @@ void Observer::look() {
       seen.serving.back().instances = seen.after;
     }
     if (seen.ends_below_count) seen.below_count_for += passed;
+    look_at_requests(group, passed, hosts_changed || state_.index() != index);
   }
+}
+
+// Nobody visits a service before its first instance is up, or after it was stopped.
+void Observer::look_at_requests(Group& group, Duration passed, bool has_changed) const {
+  GroupOutcome& seen = group.seen;
+  if (group.failing > 0) {
+    seen.failed_requests_for += std::chrono::round<Duration>(passed * group.failing);
+    seen.last_failed_request = elapsed();
+  }
+  if (!has_changed) return;
+  const auto answers = [&](const model::Allocation& alloc) {
+    const auto host = host_numbers_.find(alloc.node_id);
+    return host != host_numbers_.end() && hosts_[host->second].up.contains(alloc.id);
+  };
+  const bool is_visited = group.has_service && group.is_wanted && seen.stays_up() && group.highest > 0;
+  // The lists of a group whose instances have never changed need no look.
+  group.failing =
+      is_visited && seen.serving.size() > 1 ? failing_share(state_, seen.namespace_, seen.job, seen.group, answers) : 0;
 }
 
 // A new version may rename a group, or shift instances to another. The job must then keep its total.
@@ -175,6 +196,7 @@ void Observer::look_at_jobs() {
       known.seen.type = job->type;
       known.seen.count = group.count.value_or(1);
       known.is_wanted = known.seen.count > 0;
+      known.has_service = replica_.stand_ins.traits_of({job->namespace_, job->id, group.name}).has_listed_service;
     }
     return true;
   });

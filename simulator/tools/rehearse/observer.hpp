@@ -45,6 +45,8 @@ class Observer final : public io_sim::Watcher {
     std::int32_t highest = 0;
     std::int32_t queued_before = 0;
     bool is_wanted = false;  // its job is not stopped
+    bool has_service = false;
+    double failing = 0;  // the share of a visitor's requests, at the last look
   };
   struct Host {
     bool changed = true;
@@ -62,6 +64,7 @@ class Observer final : public io_sim::Watcher {
   void look_at_nodes();
   void look_at_host(NodeId node);
   void look_at_system_jobs(bool hosts_changed);
+  void look_at_requests(Group& group, Duration passed, bool has_changed) const;
   bool is_up(NodeId node, const model::Allocation& alloc) const;
   void count_lost(std::map<GroupKey, Group>& groups) const;
   void count_restarts(std::map<GroupKey, Group>& groups) const;

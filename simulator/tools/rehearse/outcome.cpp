@@ -16,6 +16,8 @@ void merge_group(GroupOutcome& into, const GroupOutcome& other) {
   into.after = std::min(into.after, other.after);
   into.lost = std::max(into.lost, other.lost);
   into.below_count_for = std::max(into.below_count_for, other.below_count_for);
+  into.failed_requests_for = std::max(into.failed_requests_for, other.failed_requests_for);
+  into.last_failed_request = std::max(into.last_failed_request, other.last_failed_request);
   into.ends_below_count = into.ends_below_count || other.ends_below_count;
   if (other.no_room > into.no_room) into.why = other.why;
   into.no_room = std::max(into.no_room, other.no_room);

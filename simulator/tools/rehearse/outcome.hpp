@@ -49,11 +49,14 @@ struct GroupOutcome {
   std::int32_t preempted = 0;        // instances that were stopped to make room for other work
   std::string preempted_by;          // a job that took their place
   std::vector<ServingStep> serving;  // begins at time zero; of the run in which the group fared worst
+  // For a visitor that follows the servers' list of the group's serving instances (worlds/cluster/listed.hpp).
+  core::Duration failed_requests_for{};
+  std::optional<core::Duration> last_failed_request{};
 
   /// "web.api", or "shop/web.api" outside the default namespace.
   std::string name() const { return (namespace_ == "default" ? "" : namespace_ + "/") + job + "." + group; }
   bool is_affected() const {
-    return lost > 0 || no_room > 0 || runs_below_count > 0 || restarted > 0 || preempted > 0 ||
+    return lost > 0 || no_room > 0 || runs_below_count > 0 || restarted > 0 || preempted > 0 || last_failed_request ||
            (stays_up() && (after != before || after < count));
   }
   /// True for services and system jobs, whose instances are meant to run all the time.
@@ -62,7 +65,7 @@ struct GroupOutcome {
 BOOST_DESCRIBE_STRUCT(GroupOutcome, (),
                       (namespace_, job, group, type, count, before, lowest, after, lost, below_count_for,
                        ends_below_count, no_room, unplaced, why, runs_below_count, runs_without_room, restarted,
-                       preempted, preempted_by, serving))
+                       preempted, preempted_by, serving, failed_requests_for, last_failed_request))
 
 /// An allocation that was placed during the rehearsal.
 struct Move {

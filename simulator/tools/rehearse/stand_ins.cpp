@@ -14,6 +14,7 @@
 #include "simulator/tools/rehearse/fields.hpp"
 #include "simulator/tools/rehearse/outcome.hpp"
 #include "simulator/tools/rehearse/stand_in_templates.hpp"
+#include "simulator/worlds/cluster/listed.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -50,6 +51,7 @@ bool ignores_a_check(const model::TaskGroup& group) {
 
 void add_traits(GroupTraits& into, const model::TaskGroup& group) {
   into.has_checks |= has_checks(group);
+  into.has_listed_service |= has_listed_service(group);
   for (const model::Service& one : core::jobspec::all_services(group))
     into.listings.insert(fmt::format("{}", std::tie(one.name, one.tags, one.meta, one.address, one.port_label)));
   for (const model::ServiceCheck& check : core::jobspec::all_checks(group))
@@ -172,6 +174,9 @@ JobRef JobStandIns::copy_of(const JobRef& real, bool fails) {
     }
     group.services = watched_services(dependencies_, *real, real_group, nullptr);
     if (is_checked({job.namespace_, job.id, group.name})) add_checked_service(group);
+    // The servers notice the death of a node sooner if it has a service.
+    if (has_listed_service(real_group) && !has_listed_service(group))
+      group.services.push_back({.name = "rehearsal", .provider = "nomad"});
     std::erase_if(group.volumes, [](const auto& volume) { return volume.second.type == "csi"; });
     use_host_network(group);
   }

@@ -36,6 +36,7 @@ struct GroupTraits {
   std::set<std::string> new_needs{};
   std::set<std::string> listings{};  // what templates can read about each of its services
   bool changes_listings = false;
+  bool has_listed_service = false;  // of the provider `nomad`
 };
 
 /// Whether an allocation's health in a deployment tells that all its checks pass.

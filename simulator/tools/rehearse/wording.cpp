@@ -84,6 +84,15 @@ std::vector<std::string> preemption_texts(const Outcome& outcome) {
   return out;
 }
 
+std::vector<std::string> visitor_texts(const Outcome& outcome) {
+  std::vector<std::string> out;
+  for (const GroupOutcome& group : outcome.groups)
+    if (group.last_failed_request)
+      out.push_back(fmt::format("{} has {} of failed requests, the last at {}", group.name(),
+                                span_text(group.failed_requests_for), span_text(*group.last_failed_request)));
+  return out;
+}
+
 std::vector<std::string> rollout_texts(const Outcome& outcome) {
   std::vector<std::string> out;
   for (const Rollout& rollout : outcome.rollouts)

@@ -32,6 +32,7 @@ std::vector<agent::cli::Row> move_rows(const Outcome& outcome);
 
 /// Returns one sentence for each group that was preempted.
 std::vector<std::string> preemption_texts(const Outcome& outcome);
+std::vector<std::string> visitor_texts(const Outcome& outcome);
 std::vector<std::string> rollout_texts(const Outcome& outcome);
 std::string leader_text(const Outcome& outcome);
 

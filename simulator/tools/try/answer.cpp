@@ -54,7 +54,23 @@ json::object finding_json(const core::model::Job& job, const Finding& finding) {
           {"serving_before", finding.serving_before},
           {"fewest_serving", finding.fewest_serving},
           {"serving_after", finding.serving_after},
-          {"outage_seconds", in_seconds(finding.outage)}};
+          {"outage_seconds", in_seconds(finding.outage)},
+          {"failed_request_seconds", in_seconds(finding.failed_requests)},
+          {"last_failed_request_seconds",
+           finding.last_failed_request ? json::value(in_seconds(*finding.last_failed_request)) : json::value()}};
+}
+
+// One line for each group in each step, although it may have several findings.
+std::string visitor_lines(const core::model::Job& job, const std::vector<Finding>& findings) {
+  std::string out;
+  for (const Finding& finding : findings) {
+    if (!finding.last_failed_request) continue;
+    const std::string line = printed_line(fmt::format(
+        "visitor  {}: {}.{} had {:.1f} s of failed requests, the last after {:.1f} s", name_of(finding.step), job.id,
+        finding.group, in_seconds(finding.failed_requests), in_seconds(*finding.last_failed_request)));
+    if (!out.contains(line)) out += line;
+  }
+  return out;
 }
 
 }  // namespace
@@ -77,6 +93,7 @@ std::string Answer::text(bool with_assumptions) const {
         warned.insert(sentence_of(request.job, finding)).second)
       out += printed_line(
           fmt::format("{:<9}{}: {}", name_of(finding.level), name_of(finding.step), sentence_of(request.job, finding)));
+  out += visitor_lines(request.job, findings);
   if (!ordered.empty() && ordered.back().is_of_single_instance)
     out += fmt::format(
         "note     a single instance is down while it is replaced, and loses what it keeps outside volumes{}\n",

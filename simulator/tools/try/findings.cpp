@@ -72,6 +72,9 @@ class GroupJudge {
     out_.push_back({kind_, seen_.step.node, seen_.group.name, level, std::move(what),
                     without_harm(std::move(blame), seen_.group), seen_.serving_before(), measured.fewest_serving,
                     seen_.serving_after(), can_be_out ? measured.unanswered : core::Duration{}, is_single});
+    if (!can_be_out) return;
+    out_.back().failed_requests = measured.failed_requests;
+    out_.back().last_failed_request = measured.last_failed_request;
   }
 
   bool have_main_tasks_run() const {

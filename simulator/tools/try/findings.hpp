@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,6 +25,8 @@ struct Finding {
   std::int64_t serving_after = 0;
   core::Duration outage{};
   bool is_of_single_instance = false;  // an outage that follows from count = 1
+  core::Duration failed_requests{};
+  std::optional<core::Duration> last_failed_request{};  // since the step began
 };
 
 std::vector<Finding> findings_of(const core::model::Job& job, const Trial& trial);

@@ -30,6 +30,9 @@ struct GroupRecord {
   core::Duration warming_up{};        // time during which an instance served before it could answer
   std::set<std::string> tasks_run{};  // that had a process at some time
   core::Duration unanswered{};        // like `without_instance`, but also while all that served were warming up
+  // For a visitor that follows the servers' list of the group's serving instances (worlds/cluster/listed.hpp).
+  core::Duration failed_requests{};
+  std::optional<core::Duration> last_failed_request{};  // since the step began
 };
 
 struct StepRecord {

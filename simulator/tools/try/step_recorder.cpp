@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "simulator/worlds/cluster/cluster.hpp"
+#include "simulator/worlds/cluster/listed.hpp"
 
 namespace simulator::trial {
 namespace {
@@ -56,6 +57,7 @@ void StepRecorder::look(TrueTime now) {
   for (const Instance& one : next.instances) changed_at = std::max(changed_at, one.truth.since);
   if (open_) account_until(changed_at > previous ? std::min(changed_at, now) : now);
   view_ = std::move(next);
+  note_requests(*state);
   if (!open_) return;
   note_view();
   note_node(*state, now);
@@ -69,6 +71,10 @@ void StepRecorder::account_until(TrueTime time) {
     if (view_.count(name, &Instance::serves) == 0) group.without_instance += span;
     if (view_.count(name, serves_too_early) == view_.count(name, &Instance::serves)) group.unanswered += span;
     if (view_.count(name, serves_too_early) > 0) group.warming_up += span;
+    if (const auto share = failing_.find(name); share != failing_.end() && share->second > 0 && span.count() > 0) {
+      group.failed_requests += std::chrono::round<core::Duration>(span * share->second);
+      group.last_failed_request = accounted_until_ - (TrueTime{} + steps_[records_.size()].begins);
+    }
   }
 }
 
@@ -78,6 +84,17 @@ void StepRecorder::note_view() {
   for (const Instance& one : view_.instances)
     if (const auto group = open_->groups.find(one.alloc->task_group); group != open_->groups.end())
       group->second.tasks_run.insert(one.processes.begin(), one.processes.end());
+}
+
+void StepRecorder::note_requests(const core::state::State& state) {
+  const auto answers = [&](const core::model::Allocation& alloc) {
+    return std::ranges::any_of(view_.instances, [&](const Instance& one) {
+      return one.alloc->id == alloc.id && one.truth.serves() && !one.is_warming_up;
+    });
+  };
+  for (const core::model::TaskGroup& group : job_.task_groups)
+    if (has_listed_service(group))
+      failing_[group.name] = failing_share(state, job_.namespace_, view_.job_id, group.name, answers);
 }
 
 void StepRecorder::note_node(const core::state::State& state, TrueTime now) {

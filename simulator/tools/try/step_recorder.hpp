@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -31,6 +32,7 @@ class StepRecorder final : public Visitor {
   void begin_step();
   void account_until(io_sim::TrueTime time);
   void note_view();
+  void note_requests(const core::state::State& state);
   void note_node(const core::state::State& state, io_sim::TrueTime now);
 
   const core::model::Job& job_;
@@ -39,6 +41,7 @@ class StepRecorder final : public Visitor {
   std::vector<StepRecord> records_;
   std::optional<StepRecord> open_;  // of steps_[records_.size()], once it has begun
   JobView view_;
+  std::map<std::string, double> failing_;  // the share of requests, for each group with a service
   io_sim::TrueTime looked_at_;
   io_sim::TrueTime accounted_until_;
   std::uint64_t state_index_ = 0;
