@@ -27,7 +27,9 @@ std::size_t Electable::supporters(const Round& round, NodeId server, TrueTime si
   for (NodeId other = 0; other < cluster.servers(); ++other) {
     const core::server::Server* const up = cluster.region_of(other) == region_ ? cluster.server(other) : nullptr;
     if (up == nullptr || up->raft() == nullptr || cluster.has_left(other)) continue;
-    if (!raft.configuration().is_voter(up->id()) || !is_sound(world.disk(other).faults())) continue;
+    const auto bad_disk = bad_disk_at_.find(other);
+    if (!raft.configuration().is_voter(up->id()) || (bad_disk != bad_disk_at_.end() && bad_disk->second >= since))
+      continue;
     if (!up->raft()->configuration().is_voter(cluster.server(server)->id()) || ahead(*up->raft(), raft)) continue;
     if (!health_.meet_since(server, other, since)) continue;
     const core::Duration timeout = raft.config().election_timeout;
@@ -43,6 +45,7 @@ std::optional<std::string> Electable::at_intervals(const Round& round) {
   const Cluster& cluster = round.cluster;
   bool has_voters = false;
   for (NodeId node = 0; node < cluster.servers(); ++node) {
+    if (!is_sound(cluster.world().disk(node).faults())) bad_disk_at_[node] = round.at;
     const core::server::Server* const server = cluster.region_of(node) == region_ ? cluster.server(node) : nullptr;
     if (server == nullptr || server->raft() == nullptr) continue;
     if (server->is_leader() && health_.well_since(node, round.at)) led_at_ = round.at;

@@ -3,6 +3,8 @@
 // others may do what they like, and need not reach each other.
 #pragma once
 
+#include <map>
+
 #include "simulator/rules/checker.hpp"
 #include "simulator/rules/health.hpp"
 
@@ -25,7 +27,8 @@ class Electable final : public Checker {
 
   std::size_t region_;
   const Health& health_;
-  TrueTime led_at_;  // when a server that is well last led
+  std::map<NodeId, TrueTime> bad_disk_at_;  // the last round in which a server could not write
+  TrueTime led_at_;                         // when a server that is well last led
 };
 
 }  // namespace simulator::checkers
