@@ -37,13 +37,16 @@ void ServerOutputs::take(Turn& turn, server::Call& call) {
 
 void ServerOutputs::take(Turn& turn, server::RegionCall& call) {
   wire::rpc::ApiForward& asked = call.request;
+  const bool is_for_node = !asked.node_id.empty();
   const Caller caller = local_caller(
-      turn, calls_, "region " + call.region,
+      turn, calls_, is_for_node ? "node " + asked.node_id : "region " + call.region,
       [this, id = call.call](Turn&, LocalAnswer& answer) { answers_.push_back({id, std::move(answer.reply)}); });
   ApiRequest request{
       .caller = caller,
       .request = {std::move(asked.method), std::move(asked.target), std::move(asked.headers), std::move(asked.body)},
+      .node_id = std::move(asked.node_id),
       .asked = turn.now.instant};
+  if (is_for_node) return turn.route(std::move(request));
   turn.carry_out(request, api::ToRegion{std::move(call.region)});
 }
 
