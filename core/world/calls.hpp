@@ -61,6 +61,7 @@ struct ConnectTcp {
 struct TcpConnected {
   WorkToken token;
   std::string error;  // empty if the connection succeeded
+  ErrorCode code{};
 };
 
 BOOST_DESCRIBE_STRUCT(ClientTls, (), (ca_file, ca_path, cert_file, key_file, server_name, skip_verify, ca_pem))
@@ -68,6 +69,6 @@ BOOST_DESCRIBE_STRUCT(CallHttp, (),
                       (token, method, url, unix_socket, headers, body, tls, timeout, answer_limit, to_service))
 BOOST_DESCRIBE_STRUCT(HttpAnswered, (), (token, status, headers, body, error, code))
 BOOST_DESCRIBE_STRUCT(ConnectTcp, (), (token, address, timeout))
-BOOST_DESCRIBE_STRUCT(TcpConnected, (), (token, error))
+BOOST_DESCRIBE_STRUCT(TcpConnected, (), (token, error, code))
 
 }  // namespace core::world

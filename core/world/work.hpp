@@ -77,7 +77,8 @@ struct InstallArtifact {
   WorkToken staged;  // token of the successful FetchArtifact
 };
 
-/// Effect: replace a whole file, creating its parent directories. Answered by TaskFileWritten.
+/// Effect: replace a whole file, creating its parent directories. After an error, the old file is unchanged. Answered
+/// by TaskFileWritten.
 struct WriteTaskFile {
   WorkToken token;
   TaskKey key;
@@ -89,6 +90,7 @@ struct WriteTaskFile {
   /// If set, this user owns the file and only the owner bits of `mode` apply. If the owner cannot be changed, all of
   /// `mode` applies.
   std::string owner{};
+  bool is_trial = false;  // only finds out whether the file could be written, and leaves nothing behind
 };
 struct TaskFileWritten {
   WorkToken token;
@@ -240,7 +242,7 @@ BOOST_DESCRIBE_STRUCT(FoundTask, (), (key, supervisor, recorded))
 BOOST_DESCRIBE_STRUCT(FindTasks, (), (token))
 BOOST_DESCRIBE_STRUCT(KillFoundTasks, (), (token, tasks))
 BOOST_DESCRIBE_STRUCT(TasksFound, (), (token, tasks, error))
-BOOST_DESCRIBE_STRUCT(WriteTaskFile, (), (token, key, path, bytes, mode, uid, gid, owner))
+BOOST_DESCRIBE_STRUCT(WriteTaskFile, (), (token, key, path, bytes, mode, uid, gid, owner, is_trial))
 BOOST_DESCRIBE_STRUCT(TaskFileWritten, (), (token, error))
 BOOST_DESCRIBE_STRUCT(ReadTaskFile, (), (token, key, path, limit, on_host))
 BOOST_DESCRIBE_STRUCT(TaskFileRead, (), (token, bytes, error, may_pass))

@@ -166,13 +166,17 @@ void Call::Impl::connect() {
 void Call::Impl::connect_to(const asio::generic::stream_protocol::endpoint& address, const std::string& name) {
   Error ignored;
   socket_.close(ignored);
-  socket_.async_connect(
-      address, then([name](Impl& self, const Error& error) {
-        if (error) return self.on_connect_failed("dial " + name + ": connect: " + net::go_error(error.value()));
-        self.watch_.reset();
-        if (self.what_.tls && self.endpoint_.path.empty()) return self.begin_tls();
-        self.send();
-      }));
+  socket_.async_connect(address, then([name](Impl& self, const Error& error) {
+                          if (error) {
+                            const std::string why = "dial " + name + ": connect: " + net::go_error(error.value());
+                            const bool is_own = net::is_own_shortage(error.value()) && !self.what_.when_there;
+                            return is_own ? self.finish(why, world::ErrorCode::no_resources)
+                                          : self.on_connect_failed(why);
+                          }
+                          self.watch_.reset();
+                          if (self.what_.tls && self.endpoint_.path.empty()) return self.begin_tls();
+                          self.send();
+                        }));
 }
 
 // The files are read for each call, so renewed certificates are used without a restart. A TLS error is not

@@ -5,22 +5,22 @@ pkg_check_modules(cap REQUIRED IMPORTED_TARGET libcap)
 add_library(io_real_supervisor STATIC)
 target_sources(io_real_supervisor
   PRIVATE cgroups/apply_limits.cpp cgroups/cgroup.cpp
-          supervisor/guardian.cpp supervisor/host_view.cpp supervisor/rotated_log.cpp supervisor/shutdown_watch.cpp
+          supervisor/guardian.cpp supervisor/host_view.cpp supervisor/log_queue.cpp supervisor/rotated_log.cpp supervisor/shutdown_watch.cpp
           supervisor/supervise_task.cpp supervisor/supervisor_spec.cpp supervisor/task_process.cpp
           supervisor/own_resolver.cpp supervisor/supervise_plugin_task.cpp supervisor/task_command.cpp supervisor/task_root.cpp
           system/files.cpp system/folder.cpp system/mounting.cpp system/mounts.cpp system/privileges.cpp
           system/process.cpp
-          tasks/supervisors.cpp tasks/task_record.cpp
+          tasks/end_notice.cpp tasks/supervisors.cpp tasks/task_record.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR}
          FILES cgroups/cgroup.hpp cgroups/limits.hpp
-               supervisor/guardian.hpp supervisor/host_view.hpp supervisor/rotated_log.hpp supervisor/shutdown_watch.hpp
+               supervisor/guardian.hpp supervisor/host_view.hpp supervisor/log_queue.hpp supervisor/rotated_log.hpp supervisor/shutdown_watch.hpp
                supervisor/supervise_task.hpp supervisor/supervisor_spec.hpp supervisor/task_process.hpp
                supervisor/own_resolver.hpp supervisor/task_root.hpp
                supervisor/record_watch.hpp supervisor/supervise_plugin_task.hpp supervisor/task_command.hpp
                supervisor/task_output.hpp
                system/fd.hpp system/files.hpp system/folder.hpp system/mounting.hpp system/mounts.hpp system/packed.hpp
                system/privileges.hpp system/process.hpp system/retry.hpp
-               tasks/supervisors.hpp tasks/task_record.hpp)
+               tasks/end_notice.hpp tasks/supervisors.hpp tasks/task_record.hpp)
 target_compile_options(io_real_supervisor PRIVATE -ffunction-sections -fdata-sections)
 
 # That as a program of its own, whose bytes become a source of io_real_host (supervisor/supervisor_program.hpp).
@@ -46,7 +46,7 @@ target_sources(io_real_host
           alloc/network_namespaces.cpp alloc/secrets_folder.cpp alloc/task_files.cpp alloc/task_socket.cpp
           cgroups/adjust.cpp cgroups/limits.cpp cgroups/task_scope.cpp cgroups/usage.cpp
           fingerprint/cpu_fingerprint.cpp fingerprint/fingerprint.cpp fingerprint/network_fingerprint.cpp
-          host.cpp prepare_host.cpp
+          host.cpp lanes.cpp prepare_host.cpp
           plugins/plugin_tasks.cpp plugins/task_mounts.cpp plugins/task_setup.cpp
           programs/helper_programs.cpp programs/program.cpp programs/programs.cpp programs/sessions.cpp
           supervisor/supervise.cpp supervisor/supervisor_program.cpp
@@ -57,7 +57,7 @@ target_sources(io_real_host
                alloc/network_namespaces.hpp alloc/secrets_folder.hpp alloc/task_files.hpp alloc/task_socket.hpp
                cgroups/adjust.hpp cgroups/task_scope.hpp cgroups/usage.hpp
                fingerprint/fingerprint.hpp
-               aside.hpp host.hpp
+               aside.hpp host.hpp lanes.hpp
                plugins/plugin_tasks.hpp plugins/task_mounts.hpp plugins/task_setup.hpp
                programs/helper_programs.hpp programs/program.hpp programs/programs.hpp programs/sessions.hpp
                supervisor/supervise.hpp supervisor/supervisor_program.hpp

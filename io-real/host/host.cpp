@@ -16,8 +16,6 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <boost/asio/strand.hpp>
-#include <boost/asio/thread_pool.hpp>
 
 #include "core/world/signals.hpp"
 #include "io-real/host/alloc/alloc_changes.hpp"
@@ -29,12 +27,14 @@
 #include "io-real/host/cgroups/adjust.hpp"
 #include "io-real/host/cgroups/usage.hpp"
 #include "io-real/host/fingerprint/fingerprint.hpp"
+#include "io-real/host/lanes.hpp"
 #include "io-real/host/plugins/plugin_tasks.hpp"
 #include "io-real/host/programs/helper_programs.hpp"
 #include "io-real/host/supervisor/supervisor_program.hpp"
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/process.hpp"
 #include "io-real/host/system/watched.hpp"
+#include "io-real/host/tasks/end_notice.hpp"
 #include "io-real/host/tasks/launch.hpp"
 #include "io-real/host/tasks/recover.hpp"
 #include "io-real/host/tasks/supervisors.hpp"
@@ -45,19 +45,16 @@ namespace {
 namespace asio = boost::asio;
 namespace world = core::world;
 
-constexpr std::size_t worker_threads = 2;
-constexpr std::size_t lanes = 16;
 constexpr std::size_t max_waiting_signals = 64;  // for a task that is being started or recovered
 constexpr std::chrono::seconds probe_timeout{15};
-constexpr std::chrono::seconds stop_margin{15};  // for a supervisor to kill its task and record that
+constexpr std::chrono::seconds stop_margin{15};    // for a supervisor to kill its task and record that
+constexpr std::chrono::seconds record_timeout{2};  // from a notice of the end until it counts without the record
 constexpr std::size_t probe_output_limit = 64 * 1024;
 
 std::string own_path() {
   const char* const path = ::getenv("PATH");
   return path == nullptr ? "" : path;
 }
-
-using Strand = asio::strand<asio::thread_pool::executor_type>;
 
 }  // namespace
 
@@ -84,13 +81,7 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
         removals_(loop, pad_, for_parts()),
         programs_(loop, pad_, for_parts(), deliver_),
         plugin_tasks_(loop, pad_, scope_, for_parts(), deliver_),
-        workers_(worker_threads) {
-    for (std::size_t i = 0; i < lanes; ++i) lanes_.emplace_back(workers_.get_executor());
-  }
-  ~Impl() {
-    workers_.stop();
-    workers_.join();
-  }
+        lanes_(loop) {}
 
   void start(const world::StartTask& effect);
   void recover_task(const world::RecoverTask& effect);
@@ -115,12 +106,12 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
   // Runs `work` on a worker, in order for all with the same `lane`, and `then(Impl&, its result)` on the loop.
   template <class Work, class Finish>
   void aside(const std::string& lane, Work work, Finish then) {
-    asio::post(lanes_[std::hash<std::string>{}(lane) % lanes],
-               [&loop = loop_, weak = weak_from_this(), work = std::move(work), then = std::move(then)]() mutable {
-                 asio::post(loop, [weak, then = std::move(then), result = work()]() mutable {
-                   if (const auto self = weak.lock()) then(*self, std::move(result));
-                 });
-               });
+    lanes_.post(lane,
+                [&loop = loop_, weak = weak_from_this(), work = std::move(work), then = std::move(then)]() mutable {
+                  asio::post(loop, [weak, then = std::move(then), result = work()]() mutable {
+                    if (const auto self = weak.lock()) then(*self, std::move(result));
+                  });
+                });
   }
   template <class Work>
   void aside_and_tell(const std::string& lane, Work work) {
@@ -133,7 +124,10 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
     std::uint64_t life = 0;  // tells this Task from a later one of the same key, to callbacks on their way
     std::optional<Watched> report;
     std::optional<Watched> supervisor;
+    std::optional<Watched> end_notice;
+    std::optional<asio::steady_timer> record_timer;
     std::optional<LaunchError> failure;  // to be told when the supervisor has gone
+    pid_t supervisor_pid = 0;            // of one that this Host has started
     bool runs = false;
     std::string warning;       // Launched::warning
     std::vector<int> waiting;  // signals that came before it ran
@@ -164,6 +158,8 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
   void on_running(Task& task);
   void watch_supervisor(const world::TaskKey& key, Task& task);
   void on_supervisor_ended(const world::TaskKey& key, Task& task);
+  void watch_end_notice(const world::TaskKey& key, Task& task, Fd notice);
+  bool tell_noticed_end(const world::TaskKey& key, Task& task);
   void send(Task& task, int signal);
 
   asio::io_context& loop_;
@@ -172,12 +168,12 @@ class Host::Impl : public std::enable_shared_from_this<Host::Impl> {
   LaunchPad pad_;
   TaskScope scope_;
   std::map<world::TaskKey, Task> tasks_;
+  std::map<std::uint64_t, Watched> lingering_;  // by life: the supervisors of tasks whose end has been told
   std::uint64_t lives_ = 0;
   FolderRemovals removals_;
   HelperPrograms programs_;
   PluginTasks plugin_tasks_;
-  asio::thread_pool workers_;
-  std::vector<Strand> lanes_;
+  Lanes lanes_;  // last, so that its work ends before the rest is destroyed
 };
 
 Host::Impl::Task* Host::Impl::find(const world::TaskKey& key, std::uint64_t life) {
@@ -217,6 +213,7 @@ void Host::Impl::on_launched(const world::TaskKey& key, std::uint64_t life, Laun
   Task& task = *find(key, life);
   task.warning = std::move(launched.warning);
   task.supervisor.emplace(loop_, std::move(launched.process));
+  task.supervisor_pid = launched.pid;
   task.report.emplace(loop_, std::move(launched.report));
   task.report->when_readable([weak = weak_from_this(), key, life] {
     const auto self = weak.lock();
@@ -236,6 +233,7 @@ void Host::Impl::on_report(const world::TaskKey& key, Task& task) {
   // A start that failed is told once its supervisor has gone, so that the next one finds nothing in its way.
   watch_supervisor(key, task);
   if (task.failure) return;
+  watch_end_notice(key, task, open_end_notice(task.supervisor_pid));
   task.handle = {.pid = report->pid, .start_ticks = report->start_ticks};
   on_running(task);
   if (!task.warning.empty()) report->warnings.push_back(std::move(task.warning));
@@ -270,10 +268,12 @@ void Host::Impl::find_out(const world::TaskKey& key, std::uint64_t life, const s
         if (auto* const runs = core::base::get_if<StillRuns>(&recovered)) {
           found->supervisor.emplace(self.loop_, std::move(runs->supervisor));
           self.watch_supervisor(key, *found);
+          self.watch_end_notice(key, *found, std::move(runs->end_notice));
           found->handle = runs->handle;
           self.on_running(*found);
           return self.deliver_(world::TaskStarted{key, std::move(runs->handle)});
         }
+        if (core::base::holds_alternative<world::TaskLost>(recovered) && self.tell_noticed_end(key, *found)) return;
         self.tasks_.erase(key);
         if (auto* const exited = core::base::get_if<world::TaskExited>(&recovered))
           return self.deliver_(std::move(*exited));
@@ -303,7 +303,31 @@ void Host::Impl::on_supervisor_ended(const world::TaskKey& key, Task& task) {
   find_out(key, task.life, [&pad = pad_, key] { return ending(pad.state_dir, key); });
 }
 
-// A supervisor that is stuck in a write to a hanging disk takes no orders, so a task that outlives one is killed here.
+// The record is preferred, because a task whose end is recorded never runs again by mistake.
+void Host::Impl::watch_end_notice(const world::TaskKey& key, Task& task, Fd notice) {
+  if (!notice) return;
+  task.end_notice.emplace(loop_, std::move(notice)).when_readable([this, key, &task] {
+    task.record_timer.emplace(loop_, record_timeout)
+        .async_wait([weak = weak_from_this(), key, life = task.life](const auto&) {
+          const auto self = weak.lock();
+          if (Task* const found = self ? self->find(key, life) : nullptr) self->tell_noticed_end(key, *found);
+        });
+  });
+}
+
+bool Host::Impl::tell_noticed_end(const world::TaskKey& key, Task& task) {
+  auto exited = task.end_notice ? read_end_notice(task.end_notice->get(), key) : std::nullopt;
+  if (!exited) return false;
+  if (task.supervisor)
+    lingering_.try_emplace(task.life, loop_, task.supervisor->release())
+        .first->second.when_readable([this, life = task.life] { reap(lingering_.extract(life).mapped().release()); });
+  aside(key.alloc_id, [&pad = pad_, key] { return remove_gained_groups(pad, key), true; }, [](Impl&, bool) {});
+  tasks_.erase(exited->key);
+  deliver_(std::move(*exited));
+  return true;
+}
+
+// A supervisor that is stuck in a call to a hanging disk takes no orders, so a task that outlives one is killed here.
 void Host::Impl::send(Task& task, int signal) {
   queue_order(task.supervisor->get(), signal);
   if (signal != SIGKILL || task.kill_timer) return;

@@ -98,7 +98,8 @@ bool replace(const Folder& folder, const std::string& name, const core::world::W
   const bool written = !has_failed && write_all(file.get(), write.bytes) &&
                        ((!write.uid && !write.gid) || ::fchown(file.get(), id(write.uid), id(write.gid)) == 0) &&
                        ::fchmod(file.get(), mode) == 0 &&
-                       ::renameat(folder.get(), fresh.c_str(), folder.get(), name.c_str()) == 0;
+                       (write.is_trial ? ::unlinkat(folder.get(), fresh.c_str(), 0)
+                                       : ::renameat(folder.get(), fresh.c_str(), folder.get(), name.c_str())) == 0;
   if (written) return true;
   const int error = errno;
   ::unlinkat(folder.get(), fresh.c_str(), 0);

@@ -85,7 +85,11 @@ std::expected<ProgramSpec, Failure> describe_program(const std::filesystem::path
     if (const std::string pair = *entry; !program.env.contains(pair.substr(0, pair.find('='))))
       spec.env.push_back(pair);
   if (program.inside) {
-    const auto record = read_record(record_path(state_dir, *program.inside)).value_or(std::nullopt);
+    const auto read = read_record(record_path(state_dir, *program.inside));
+    if (!read)
+      return std::unexpected(
+          Failure{errno_text("read the task's record", read.error()), core::world::ErrorCode::no_resources});
+    const std::optional<TaskRecord>& record = *read;
     if (!record || record->end || record->boot_id != boot_id())
       return std::unexpected(Failure{"the task is not running"});
     spec.inside = TaskPlace{record->task.pid, record->task.start_ticks, record->groups(), record->directory,
@@ -120,8 +124,9 @@ class Runner {
 
  private:
   [[noreturn]] static void fail(const std::string& what, int exit_code = exit_not_executed) {
-    write_all(failure_fd, errno_text(what, errno));
-    ::_exit(exit_code);
+    const int error = errno;
+    write_all(failure_fd, errno_text(what, error));
+    ::_exit(lacks_resources(error) ? exit_no_resources : exit_code);
   }
   static bool agent_listens() {
     pollfd agent{.fd = failure_fd, .events = 0, .revents = 0};
@@ -206,24 +211,27 @@ struct Helper {
   Fd failure;
 };
 
-std::expected<Helper, std::string> begin_program(const ProgramSpec& spec, ProgramEnds ends) {
+// The helper is the agent's own program, so whatever keeps it from starting says nothing about the command.
+Failure cannot_fork(int error) { return {errno_text("fork", error), core::world::ErrorCode::no_resources}; }
+
+std::expected<Helper, Failure> begin_program(const ProgramSpec& spec, ProgramEnds ends) {
   const Fd spec_file = memory_file(pack(spec));
   Pipe failure;
-  if (!spec_file || !open_pipe(failure)) return std::unexpected(errno_text("pipe", errno));
+  if (!spec_file || !open_pipe(failure)) return std::unexpected(errno_failure("pipe", errno));
   const Fd output_end = lifted(std::move(ends.output));
   const Fd errors_end = lifted(std::move(ends.errors));
   const Fd failure_end = lifted(std::move(failure.write));
-  if (!output_end || !errors_end || !failure_end) return std::unexpected(errno_text("pipe", errno));
+  if (!output_end || !errors_end || !failure_end) return std::unexpected(errno_failure("pipe", errno));
   Helper helper;
   if (const int error = spawn_helper(
           {supervise_argument, program_argument},
           {ends.input, output_end.get(), errors_end.get(), spec_file.get(), failure_end.get()}, helper.pid);
       error != 0)
-    return std::unexpected(errno_text("fork", error));
+    return std::unexpected(cannot_fork(error));
   helper.process = open_child(helper.pid);
   helper.failure = std::move(failure.read);
   if (!helper.process) {
-    const auto why = errno_text("fork", errno);
+    const auto why = cannot_fork(errno);
     kill_program(helper.pid);
     wait_for_program(helper.pid);
     return std::unexpected(why);
@@ -240,7 +248,7 @@ std::expected<StartedSession, std::string> begin_with_pipes(const ProgramSpec& s
   const Fd input_end = lifted(std::move(input.read));
   if (!input_end) return std::unexpected(errno_text("pipe", errno));
   auto helper = begin_program(spec, {input_end.get(), std::move(output.write), std::move(errors.write)});
-  if (!helper) return std::unexpected(helper.error());
+  if (!helper) return std::unexpected(helper.error().text);
   StartedSession started{helper->pid,
                          std::move(helper->process),
                          std::move(input.write),
@@ -278,7 +286,7 @@ std::expected<StartedSession, std::string> begin_in_terminal(const ProgramSpec& 
     return failed();
   const auto again = [&] { return Fd(::fcntl(terminal.get(), F_DUPFD_CLOEXEC, 0)); };
   auto helper = begin_program(spec, {terminal.get(), again(), again()});
-  if (!helper) return std::unexpected(helper.error());
+  if (!helper) return std::unexpected(helper.error().text);
   Fd output(::fcntl(other_end.get(), F_DUPFD_CLOEXEC, 0));
   if (!output) return failed();
   ::fcntl(other_end.get(), F_SETFL, O_NONBLOCK);  // affects both descriptors, which share one open file
@@ -297,7 +305,7 @@ std::expected<StartedProgram, Failure> start_program(const std::filesystem::path
   Pipe errors;
   if (!input || !open_pipe(output) || !open_pipe(errors)) return std::unexpected(errno_failure("pipe", errno));
   auto helper = begin_program(*spec, {input.get(), std::move(output.write), std::move(errors.write)});
-  if (!helper) return std::unexpected(Failure{helper.error()});
+  if (!helper) return std::unexpected(helper.error());
   StartedProgram started{helper->pid, std::move(helper->process), std::move(output.read), std::move(errors.read),
                          std::move(helper->failure)};
   for (const Fd* end : {&started.output, &started.errors}) ::fcntl(end->get(), F_SETFL, O_NONBLOCK);

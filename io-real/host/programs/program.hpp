@@ -19,6 +19,7 @@ inline constexpr const char* program_argument = "program";
 /// The helper's exit code when it could not execute the program. Shells use the same code.
 inline constexpr int exit_not_executed = 126;
 inline constexpr int exit_not_found = 127;
+inline constexpr int exit_no_resources = 125;
 
 /// A running program. The caller polls its descriptors for readability.
 struct StartedProgram {

@@ -117,6 +117,7 @@ void Programs::finish(const std::shared_ptr<Running>& program, Failure failure) 
   if (ran.error.empty() && !program->failure.bytes.empty()) {
     ran.error = std::move(program->failure.bytes);
     if (ran.exit_code == exit_not_found) ran.code = core::world::ErrorCode::not_found;
+    if (ran.exit_code == exit_no_resources) ran.code = core::world::ErrorCode::no_resources;
   }
   ran.output = std::move(program->output.bytes);
   ran.errors = std::move(program->errors.bytes);

@@ -24,6 +24,9 @@ class RotatedLog {
   /// refuses are written by a later call, even one without bytes. More are dropped: a full disk must not stop the task.
   void write(std::string_view bytes);
 
+  /// True if a call of write() without bytes has something to do.
+  bool is_behind() const { return !file_ || !refused_.empty(); }
+
   /// The newest file's number, and how much is in it.
   struct End {
     std::uint64_t file = 0;

@@ -7,6 +7,7 @@
 //
 // Descriptor 0 holds its spec (a memory file), descriptor 1 is a pipe for its one StartReport. The task is let go
 // only when the record is written and the agent still listens, so no task ever runs that no record tells of.
+// Descriptor 0 then becomes the pipe of tasks/end_notice.hpp.
 #pragma once
 
 #include <cstddef>

@@ -154,6 +154,8 @@ class PluginTaskSupervisor {
     stdout_.drain();
     stderr_.drain();
     remove_cgroups(spec_.cgroups);
+    stdout_.close();
+    stderr_.close();
   }
 
   SupervisorSpec spec_;

@@ -30,6 +30,7 @@
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/process.hpp"
 #include "io-real/host/system/retry.hpp"
+#include "io-real/host/tasks/end_notice.hpp"
 #include "io-real/host/tasks/task_record.hpp"
 
 namespace io_real::host {
@@ -75,6 +76,7 @@ class Supervisor {
   std::vector<std::string> warnings_;
   TaskRecord record_;
   Fd signals_;
+  Fd end_notice_;
   TaskOutput stdout_;
   TaskOutput stderr_;
   pid_t task_ = 0;
@@ -107,7 +109,6 @@ int Supervisor::run() {
   if (failure) return 1;
 
   const Fd null(::open("/dev/null", O_RDWR | O_CLOEXEC));
-  ::dup2(null.get(), spec_fd);
   ::dup2(null.get(), report_fd);
   const std::string record_path = std::move(spec_.record_path);
   const auto store = spec_.is_record_temporary ? &store_end_unsynced : &store_end;
@@ -115,12 +116,15 @@ int Supervisor::run() {
   spec_.record_path = record_path;
   ::malloc_trim(0);
   watch();
+  remove_cgroups(record_.groups());
+  write_all(end_notice_.get(), format_record(record_));
   // Do not overwrite the record of a newer run of the task.
   const auto there = read_record(spec_.record_path);
-  // Retry, because an unrecorded exit makes the task run again. The agent sees the exit only after these attempts.
+  // Retry, because an unrecorded exit makes the task run again if the agent is away.
   if (!there || !*there || (*there)->supervisor == record_.supervisor)
     with_retries([&] { return store(spec_.record_path, record_); });
-  remove_cgroups(record_.groups());
+  stdout_.close();
+  stderr_.close();
   return 0;
 }
 
@@ -142,6 +146,7 @@ std::optional<StartFailure> Supervisor::open_outputs(ChildPipes& pipes) {
 
 std::optional<StartFailure> Supervisor::start() {
   if (!signals_) return StartFailure{"signalfd"};
+  if (end_notice_ = make_end_notice(); !end_notice_) return StartFailure{"pipe"};
   if (!spec_.own_cgroup.empty() && !join_cgroup(spec_.own_cgroup))
     return StartFailure{"join " + spec_.own_cgroup, errno == ENOENT ? EAGAIN : errno};
   ChildPipes pipes;
@@ -158,10 +163,13 @@ std::optional<StartFailure> Supervisor::start() {
   if (spec_.isolation) record_.capabilities = spec_.isolation->capabilities;
 
   // The next child becomes PID 1 of the new namespace. When it exits, all other processes there are killed.
-  if (spec_.isolation && !spec_.isolation->host_pid && ::unshare(CLONE_NEWPID) != 0) return StartFailure{"unshare"};
+  const bool has_own_pids = spec_.isolation && !spec_.isolation->host_pid;
+  if (has_own_pids && ::unshare(CLONE_NEWPID) != 0) return StartFailure{"unshare"};
   task_ = ::fork();
   if (task_ < 0) return StartFailure{"fork"};
   if (task_ == 0) become_task(spec_, record_.cgroup, pipes);
+  // A process whose children go to another namespace cannot start the threads that write the logs.
+  if (has_own_pids) ::setns(Fd(::open("/proc/self/ns/pid", O_RDONLY | O_CLOEXEC)).get(), CLONE_NEWPID);
   ::setpgid(task_, task_);  // the child does this too, to avoid a race
   warnings_ = enter_limit_groups(spec_.limits, task_);
   if (spec_.may_lack_limits && record_.cgroup.empty()) warnings_.clear();

@@ -7,16 +7,16 @@
 #include <cstddef>
 #include <optional>
 
-#include "io-real/host/supervisor/rotated_log.hpp"
+#include "io-real/host/supervisor/log_queue.hpp"
 #include "io-real/host/system/fd.hpp"
 
 namespace io_real::host {
 
 struct TaskOutput {
   Fd pipe;  // non-blocking
-  std::optional<RotatedLog> log;
+  std::optional<LogQueue> log;
 
-  /// Copies available output to the log files. Returns false if there is none.
+  /// Queues available output for the log files. Returns false if there is none.
   bool pump() {
     if (!pipe) return false;
     char buffer[64 * 1024];  // a pipe's capacity; left uninitialized, so that unused pages take no memory
@@ -27,14 +27,15 @@ struct TaskOutput {
   }
   /// Writes what the disk refused earlier.
   void retry() {
-    if (log) log->write("");
+    if (log) log->retry();
   }
-  /// Copies the rest. The loop is bounded in case an unkillable process keeps writing.
+  /// Queues the rest. The loop is bounded in case an unkillable process keeps writing.
   void drain() {
     constexpr int last_reads = 32;
     for (int i = 0; i < last_reads && pump(); ++i) continue;
-    retry();
   }
+  /// Waits until all is written.
+  void close() { log.reset(); }
 };
 
 }  // namespace io_real::host

@@ -97,9 +97,11 @@ bool is_plain_name(std::string_view name) {
          name.find('/') == std::string_view::npos && name.find('\0') == std::string_view::npos;
 }
 
+bool lacks_resources(int error) { return error == EMFILE || error == ENFILE || error == ENOMEM || error == EAGAIN; }
+
 bool may_pass(int error) {
-  return error == EMFILE || error == ENFILE || error == ENOMEM || error == EAGAIN || error == ENOSPC ||
-         error == EDQUOT || error == EINTR || error == EIO || error == ETXTBSY;
+  return lacks_resources(error) || error == ENOSPC || error == EDQUOT || error == EINTR || error == EIO ||
+         error == ETXTBSY;
 }
 
 std::string errno_text(std::string_view prefix, int error) {
@@ -111,7 +113,7 @@ std::string errno_text(std::string_view prefix, int error) {
 
 Failure errno_failure(std::string_view prefix, int error) {
   using enum core::world::ErrorCode;
-  return {errno_text(prefix, error), error == ENOENT ? not_found : unspecified};
+  return {errno_text(prefix, error), error == ENOENT ? not_found : lacks_resources(error) ? no_resources : unspecified};
 }
 
 }  // namespace io_real::host

@@ -55,6 +55,8 @@ bool is_plain_name(std::string_view name);
 /// about the file or process that was asked for, so it must never be taken for "it is not there" or "it is not
 /// allowed".
 bool may_pass(int error);
+/// The part of those that means too few descriptors, too little memory or too many processes.
+bool lacks_resources(int error);
 
 /// `prefix: what errno says`.
 std::string errno_text(std::string_view prefix, int error);

@@ -299,6 +299,7 @@ std::expected<Launched, LaunchError> launch_supervisor(const LaunchPad& pad, con
           pad.supervisor, {supervise_argument, key.alloc_id, key.task, spec.record_path}, memory, report_end, pid);
       failed != 0)
     return refuse(errno_text("supervisor", failed), may_pass(failed));
+  launched.pid = pid;
   launched.process = open_child(pid);
   if (!launched.process) {
     const auto refused = refuse_for_now();

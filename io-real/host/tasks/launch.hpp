@@ -43,6 +43,7 @@ struct Launched {
   Fd process;           // readable once it has ended
   Fd report;            // readable once it has said how the start went
   std::string warning;  // of TaskScope
+  pid_t pid = 0;        // the supervisor's
 };
 
 /// The agent's environment without what is private to it (client-internals.md §10).

@@ -12,6 +12,7 @@
 #include "io-real/host/system/files.hpp"
 #include "io-real/host/system/process.hpp"
 #include "io-real/host/system/retry.hpp"
+#include "io-real/host/tasks/end_notice.hpp"
 #include "io-real/host/tasks/task_record.hpp"
 
 namespace io_real::host {
@@ -88,7 +89,9 @@ Recovered recover(const std::filesystem::path& state_dir, const core::world::Rec
   if (!supervisor && may_pass(errno)) return NotKnownYet{};
   // The supervisor may have recorded the exit and terminated just after we read the record.
   if (!supervisor) return ending_of(task.key, read_with_retries(path));
-  return StillRuns{std::move(handle), std::move(supervisor)};
+  Fd notice = open_end_notice(static_cast<pid_t>(record->supervisor.pid));
+  if (wait_for_end(supervisor, 0)) notice.reset();  // the PID may have been reused
+  return StillRuns{std::move(handle), std::move(supervisor), std::move(notice)};
 }
 
 Recovered ending(const std::filesystem::path& state_dir, const TaskKey& key) {
@@ -101,10 +104,11 @@ bool end_leftover(const std::filesystem::path& path) {
   const RecordRead read = read_record(path);
   if (!read) return errno = read.error(), false;
   const std::optional<TaskRecord>& record = *read;
-  if (record && !record->end && record->boot_id == boot_id()) {
+  // The supervisor of an ended task may still be writing its record or its logs.
+  if (record && record->boot_id == boot_id()) {
     const Fd supervisor = open_named(record->supervisor);
     if (!supervisor) {
-      if (may_pass(errno) || !kill_orphans(*record)) return false;
+      if (may_pass(errno) || (!record->end && !kill_orphans(*record))) return false;
     } else {
       queue_order(supervisor.get(), SIGKILL);
       if (!await_end(supervisor)) return false;

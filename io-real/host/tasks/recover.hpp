@@ -14,6 +14,7 @@ namespace io_real::host {
 struct StillRuns {
   core::world::TaskHandle handle;
   Fd supervisor;
+  Fd end_notice{};  // may be empty
 };
 /// The agent lacks descriptors or memory to find out, and must ask again. To guess could make the task run twice.
 struct NotKnownYet {};

@@ -110,7 +110,8 @@ class OpenConnect : public Open, public std::enable_shared_from_this<OpenConnect
     const Tell tell = std::exchange(tell_, nullptr);
     if (!tell) return;
     stop();
-    tell({what_.token, std::move(error)});
+    const bool is_own = !error.empty() && dialer_ && dialer_->lacked_resources();
+    tell({what_.token, std::move(error), is_own ? world::ErrorCode::no_resources : world::ErrorCode::unspecified});
   }
 
   asio::io_context& loop_;
@@ -205,7 +206,9 @@ void OpenHttp::begin() {
 }
 
 void OpenHttp::connected(const std::string& error) {
-  if (!error.empty()) return finish(error, world::ErrorCode::not_connected);
+  if (!error.empty())
+    return finish(error,
+                  dialer_->lacked_resources() ? world::ErrorCode::no_resources : world::ErrorCode::not_connected);
   connected_ = true;
   if (!context_) return send();
   const std::string name = verified_name(what_.tls, host_);  // if empty, any name is accepted

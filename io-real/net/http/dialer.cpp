@@ -37,7 +37,13 @@ void Dialer::dial(const std::string& host, std::uint16_t port, std::chrono::nano
       .find(host, [weak = weak_from_this(), port, add](const Addresses& found) {
         const auto self = weak.lock();
         if (!self || !self->done_) return;
-        if (!found) return self->end("dial tcp: " + found.error());
+        if (!found) {
+          // The resolver does not always tell that it had no descriptor.
+          ErrorCode error;
+          asio::ip::tcp::socket(self->loop_).open(asio::ip::tcp::v4(), error);
+          self->lacked_resources_ = is_own_shortage(error.value());
+          return self->end("dial tcp: " + found.error());
+        }
         for (const core::Address& one : *found) add({asio::ip::make_address(one.ip_text()), port});
         self->connect(0);
       });
@@ -72,6 +78,9 @@ void Dialer::connect(std::size_t which) {
     self->timer_.cancel();
     const bool is_too_late = error == asio::error::operation_aborted || (!error && !self->socket_.is_open());
     if (!error && !is_too_late) return self->end("");
+    // With IPv6, this error also means that the machine has no address.
+    const bool lacks_port = error.value() == EADDRNOTAVAIL && self->endpoints_[which].protocol().family() == AF_INET;
+    if (lacks_port || is_own_shortage(error.value())) self->lacked_resources_ = true;
     if (self->first_error_.empty())
       self->first_error_ = is_too_late ? self->timed_out() : self->doing_ + ": connect: " + go_error(error.value());
     if (which + 1 < self->endpoints_.size()) return self->connect(which + 1);

@@ -31,6 +31,8 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   void stop();
   /// Returns a timeout error that names the current step.
   std::string timed_out() const;
+  /// After an error: true if an address was never asked, because this process lacked a socket or a local port.
+  bool lacked_resources() const { return lacked_resources_; }
   Socket& socket() { return socket_; }
 
  private:
@@ -46,6 +48,7 @@ class Dialer : public std::enable_shared_from_this<Dialer> {
   Done done_;
   std::vector<Endpoint> endpoints_;
   std::vector<std::string> names_;  // the endpoints as shown in errors, such as "tcp 10.0.0.5:80"
+  bool lacked_resources_ = false;
   std::string first_error_;
   std::string doing_ = "dial tcp";
 };

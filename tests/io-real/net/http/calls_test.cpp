@@ -1,5 +1,6 @@
 // Tests the agent's outgoing calls: responses, limits, Go-compatible error messages and certificates.
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 
 #include <chrono>
 #include <memory>
@@ -68,6 +69,25 @@ class SilentServer {
 };
 
 std::string closed_port() { return SilentServer().address(); }
+
+TEST(HttpCalls, TellALackOfDescriptorsFromARefusal) {
+  const std::string address = closed_port();
+  CallsRig rig;
+  const auto codes = [&] {
+    rig.carry_out(world::ConnectTcp{{9}, address, 5s});
+    const world::ErrorCode of_tcp = core::base::get<world::TcpConnected>(rig.answers.next().value()).code;
+    return std::pair{of_tcp, rig.http({.token = {3}, .url = "http://" + address, .timeout = 5s}).code};
+  };
+  using enum world::ErrorCode;
+  EXPECT_EQ(codes(), std::pair(unspecified, not_connected));
+  rlimit before{};
+  ::getrlimit(RLIMIT_NOFILE, &before);
+  const rlimit none{0, before.rlim_max};
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &none), 0);
+  const auto without_descriptors = codes();
+  ::setrlimit(RLIMIT_NOFILE, &before);
+  EXPECT_EQ(without_descriptors, std::pair(no_resources, no_resources));
+}
 
 TEST(HttpCalls, AskAndAreAnswered) {
   RunningServer server({}, [](const world::ApiRequested& asked) {
