@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/client/alloc/allocations.hpp"
+#include "core/client/alloc/outdated_tasks.hpp"
 #include "core/client/calls.hpp"
 #include "core/client/devices/devices.hpp"
 #include "core/client/dns/server.hpp"
@@ -98,6 +99,7 @@ using ClientParts = parts::Parts<
     Wired<Devices, Config, Calls, Store, LocalNode>,
     // what runs here
     Wired<Allocations, Config, Calls, Store, LocalNode, Queries, Drivers, CniHost, ConsulLink, Volumes, Devices>,
+    Wired<OutdatedTasks, LocalNode, Allocations>,
     Wired<StrayNetworks, Calls, CniHost>,
     Wired<TaskSessions, Drivers, Allocations>,
     // services

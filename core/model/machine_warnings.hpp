@@ -23,5 +23,7 @@ inline constexpr std::array all{certificate_ends, ca_ends, disk_low, keys_locked
 
 /// Why a client's DNS server cannot listen. The client finds this itself, so it is not one of `all`.
 inline constexpr const char* dns_down = "dns_down";
+/// The allocations whose running tasks have files that a client cannot write. The client finds this itself, too.
+inline constexpr const char* file_outdated = "file_outdated";
 
 }  // namespace core::model::machine_warning

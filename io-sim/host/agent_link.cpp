@@ -44,6 +44,13 @@ bool AgentLink::is_disk_full() const {
   return disk.faults().capacity_bytes != DiskFaults::no_end && disk.used_bytes() >= disk.faults().capacity_bytes;
 }
 
+bool AgentLink::lacks_descriptors() const { return world_.disk(node_).faults().no_descriptors; }
+
+void AgentLink::when_disk_responds(std::function<void()> what) const {
+  if (!world_.disk(node_).faults().is_frozen && world_.nodes_[node_]->until_thawed.empty()) return what();
+  world_.when_thawed(node_, std::move(what));
+}
+
 Fate AgentLink::draw_fate(Service service) {
   const TroubleId trouble = world_.troubles().find(service, node_);
   if (trouble == 0) return {};

@@ -60,6 +60,9 @@ class AgentLink {
   Stream& chance() const;
   /// Also true if files cannot be written for another reason.
   bool is_disk_full() const;
+  bool lacks_descriptors() const;
+  /// Calls `what` at once, or when a hanging disk responds again. It is dropped if the agent ends before that.
+  void when_disk_responds(std::function<void()> what) const;
 
   /// Executes a call, subject to its service's faults.
   void call(OutsideCall call);

@@ -117,8 +117,9 @@ void AllocFiles::on(const world::WriteTaskFile& write) {
   const core::Duration usual = link_.file_time();
   const auto serve = [this, write] {
     const FileName name = resolve(write.key.alloc_id, write.path);
-    std::string error = why_not_writable(name);
-    if (error.empty()) {
+    std::string error =
+        link_.lacks_descriptors() ? "open " + name.second + ": Too many open files" : why_not_writable(name);
+    if (error.empty() && !write.is_trial) {
       contents_[name] = write.bytes;
       details_[name] = {.mode = write.mode,
                         .uid = static_cast<std::uint32_t>(write.uid.value_or(0)),
@@ -126,13 +127,15 @@ void AllocFiles::on(const world::WriteTaskFile& write) {
     }
     return world::TaskFileWritten{write.token, std::move(error)};
   };
-  link_.call({.service = Service("files"),
-              .token = write.token,
-              .takes = usual + (script ? script(link_.node(), write) : core::Duration{}),
-              .serve = serve,
-              .fail = [token = write.token, path = write.path](const CallFailure&) {
-                return world::TaskFileWritten{token, input_output_error("write " + path)};
-              }});
+  const OutsideCall call{.service = Service("files"),
+                         .token = write.token,
+                         .takes = usual + (script ? script(link_.node(), write) : core::Duration{}),
+                         .serve = serve,
+                         .fail = [token = write.token, path = write.path](const CallFailure&) {
+                           return world::TaskFileWritten{token, input_output_error("write " + path)};
+                         }};
+  if (is_in_memory(resolve(write.key.alloc_id, write.path).second)) return link_.call(call);
+  link_.when_disk_responds([this, call] { link_.call(call); });
 }
 
 void AllocFiles::on(const world::ChangeAllocFiles& change) {

@@ -20,6 +20,11 @@ void Programs::on(const world::RunProgram& program) {
   if (run_secret_provider(link_, machinery_, program)) return;
   if (Volumes::is_helper(program)) return volumes_.run_helper(program);
   if (!program.inside && program.argv.front() == "consul") return run_consul(link_, program);
+  if (program.inside && link_.lacks_descriptors())
+    return link_.tell(
+        world::ProgramRan{
+            .token = program.token, .error = "pipe: too many open files", .code = world::ErrorCode::no_resources},
+        link_.file_time());
   const HostTask* const task = program.inside ? tasks_.running(*program.inside) : nullptr;
   if (program.inside && task == nullptr)
     return link_.tell(world::ProgramRan{.token = program.token, .error = "the task is not running"});

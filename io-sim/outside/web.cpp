@@ -22,6 +22,10 @@ world::HttpAnswered unanswered(world::WorkToken token, const std::string& host, 
           .code = failure.code()};
 }
 
+std::string no_socket_for(const std::string& address) {
+  return "dial tcp " + address + ": connect: too many open files";
+}
+
 enum class Listening { nobody, unhealthy, healthy };
 
 // Tasks of one allocation may share a port. The port is unhealthy if any of them is.
@@ -117,12 +121,20 @@ OutsideCall http_call(const AgentLink& link, std::optional<Service> service, con
 }
 
 void call_http(AgentLink& link, const world::CallHttp& call) {
+  if (link.lacks_descriptors())
+    return link.tell(world::HttpAnswered{.token = call.token,
+                                         .error = no_socket_for(host_and_target(call.url).first),
+                                         .code = world::ErrorCode::no_resources},
+                     link.file_time());
   for (const auto& takes : http_services)
     if (takes(link, call)) return;
 }
 
 // In the simulation, an unhealthy task refuses connections.
 void connect_tcp(AgentLink& link, const world::ConnectTcp& call) {
+  if (link.lacks_descriptors())
+    return link.tell(world::TcpConnected{call.token, no_socket_for(call.address), world::ErrorCode::no_resources},
+                     link.file_time());
   const bool healthy = is_healthy_at(link, call.address);
   link.call(
       {.token = call.token,

@@ -224,7 +224,7 @@ void describe(Keys<DiskHang>& keys) {
 }
 void describe(Keys<NoDescriptors>& keys) {
   keys.named("the \"no_descriptors\" action")
-      .key("no_descriptors", &NoDescriptors::who, "these agents cannot write files or open RPC connections")
+      .key("no_descriptors", &NoDescriptors::who, "these agents cannot write files, open connections or run checks")
       .required();
 }
 void describe(Keys<ForgetConnections>& keys) {

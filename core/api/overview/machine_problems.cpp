@@ -66,6 +66,14 @@ Problem warning_problem(const std::string& machine, std::string_view key, const 
                                 machine, value),
            .facts = {.advice = "If the port is in use, `ss -lntup` on that machine shows by which program. Stop it, or "
                                "change client.dns.address. The agent tries again every two seconds."}};
+  else if (key == warning::file_outdated)
+    out = {.kind = "files-outdated",
+           .title = "Tasks run with outdated files",
+           .cause = fmt::format("Node \"{}\" cannot write the templates or tokens of running tasks, or restart them to "
+                                "apply a change. They keep running as they are. Allocations: {}.",
+                                machine, value),
+           .facts = {.advice = "`nomad alloc status` shows the file and the error. The node keeps trying, and applies "
+                               "the change_mode once it can write."}};
   else if (key == warning::keys_locked)
     out = {.kind = "keys-locked",
            .title = "Root keys are locked",
@@ -183,7 +191,8 @@ std::vector<Problem> machine_problems(const Call& call) {
   call.state().nodes("", [&](const state::Ref<model::Node>& node) {
     if (node->status != model::NodeStatus::ready) return spend_on_row(call.budget);
     if (!node->impairment.empty()) out.push_back(impaired_node_problem(*node));
-    for (const char* const key : {warning::certificate_ends, warning::ca_ends, warning::disk_low, warning::dns_down}) {
+    for (const char* const key :
+         {warning::certificate_ends, warning::ca_ends, warning::disk_low, warning::dns_down, warning::file_outdated}) {
       const std::string value = warning_of(*node, key);
       if (value.empty() || of_servers.contains({node->name, key})) continue;
       if (std::string_view(key) == warning::disk_low && !node->impairment.empty()) continue;  // one cause

@@ -144,6 +144,7 @@ template <class Answer>
 void Checks::answered(Turn& turn, Number number, const Answer& answer) {
   One& one = all_.at(number);
   one.asked.reset();
+  if (answer.code == world::ErrorCode::no_resources) return not_run(turn.now, number, answer.error);
   const bool late = turn.now.instant - one.asked_at >= one.check.timeout;
   Finding finding;
   if constexpr (std::same_as<Answer, world::HttpAnswered>) {
@@ -165,6 +166,14 @@ void Checks::answered(Turn& turn, Number number, const Answer& answer) {
   --under_way_[one.silent];
   one.silent = late && !finding.success;
   found(turn.now, number, finding);
+}
+
+void Checks::not_run(Now now, Number number, const std::string& error) {
+  One& one = all_.at(number);
+  --under_way_[one.silent];
+  put_due(now.instant + one.check.interval, number);
+  one.result.output = "nomad: the agent cannot run this check, so its status is unchanged: " + error;
+  outcomes_.push_back({.alloc_id = one.alloc_id, .check_id = one.result.id, .cannot_run = true});
 }
 
 void Checks::found(Now now, Number number, const Finding& finding) {

@@ -2,7 +2,7 @@
 //
 // Each check has at most one request in flight and runs again one interval after its response. First runs are
 // staggered. Checks that timed out last time have a separate concurrency limit, so hanging checks cannot delay the
-// others.
+// others. A run for which the agent itself lacks the resources is no result: the check keeps its status.
 #pragma once
 
 #include <array>
@@ -40,6 +40,7 @@ class Checks {
     std::string check_id;
     CheckStatus status = CheckStatus::unknown;  // unknown if the check changed and its result is stale
     Instant asked_at{};
+    bool cannot_run = false;  // `status` and `asked_at` mean nothing
   };
 
   /// Replaces an allocation's checks. Unchanged checks keep their results. An empty list stops checking the allocation.
@@ -82,6 +83,7 @@ class Checks {
   template <class Answer>
   void answered(Turn& turn, Number number, const Answer& answer);
   void found(Now now, Number number, const Finding& finding);
+  void not_run(Now now, Number number, const std::string& error);
   bool has_place(bool silent) const { return under_way_[silent] < (silent ? max_silent_under_way : max_under_way); }
   void put_due(Instant when, Number number);
 

@@ -126,6 +126,7 @@ void ConsulSync::script_ran(Turn& turn, const world::ProgramRan& ran) {
   const auto check_id = scripts_.ran(turn.now, ran);
   if (!check_id) return;
   if (!has_consul()) return turn.tell(ConsulChecksRead{});
+  if (scripts_.status_of(*check_id) == CheckStatus::unknown) return;
   link_.request(turn, [&](world::Effects& effects) { scripts_.report(*check_id, link_.get()->connection(), effects); });
 }
 

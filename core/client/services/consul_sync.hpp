@@ -32,6 +32,7 @@ class ConsulSync {
   std::span<const ConsulCheck> checks_of(const std::string& alloc_id) const;
   /// Returns the status as of the last ConsulChecksRead. Without Consul, only script checks have a status.
   CheckStatus status_of(const std::string& check_id) const;
+  bool cannot_run(const std::string& check_id) const { return scripts_.cannot_run(check_id); }
   /// Whether the check is critical only because Consul has not run it yet.
   bool has_initial_status(const std::string& check_id) const;
   /// True if Consul is reachable and may still list a service that the allocation no longer offers.

@@ -1,6 +1,7 @@
 #include "core/client/services/health.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -49,6 +50,7 @@ std::optional<Health::Verdict> Health::look(Now now, const model::Allocation& al
   const model::TaskGroup* const group = alloc.job ? alloc.job->find_group(alloc.task_group) : nullptr;
   if (group == nullptr) return std::nullopt;
   WallTime last_start;
+  if (paused_at_) deadline_ += now.instant - *std::exchange(paused_at_, std::nullopt);
   const Tasks tasks = tasks_of(alloc, *group, last_start);
   if (tasks == Tasks::ended || alloc.client_status == model::ClientStatus::failed)
     return unhealthy(now, alloc, *group, evidence);
@@ -61,6 +63,11 @@ std::optional<Health::Verdict> Health::look(Now now, const model::Allocation& al
     checks_since_ = Instant::never();
   else if (checks_since_ == Instant::never())
     checks_since_ = now.instant;
+  const auto is_missing = [](const WatchedCheck* check) { return check->cannot_run && check->on_update != "ignore"; };
+  if (tasks == Tasks::run && rules_.use_checks && std::ranges::any_of(evidence.checks, is_missing)) {
+    paused_at_ = now.instant;
+    return std::nullopt;
+  }
   healthy_at_ = std::max(tasks_since_, checks_since_) + rules_.min_healthy_time;
   if (healthy_at_ <= now.instant) {
     // Consul may have stopped responding, so a fresh status must confirm that the checks still pass.

@@ -2,7 +2,8 @@
 //
 // An allocation is healthy once its tasks have run and, if required, its checks have passed continuously for
 // `min_healthy_time`. It is unhealthy if a task fails, a long-running task exits, or `healthy_deadline` passes. The
-// result is final. An allocation that is stopped before then gets no result.
+// result is final. An allocation that is stopped before then gets no result. While the agent cannot run a check that
+// counts, nothing is decided about running tasks, and the deadline stands still.
 #pragma once
 
 #include <algorithm>
@@ -43,7 +44,7 @@ class Health {
 
   /// Returns nullopt while health is undecided. Call again at the deadline and whenever a task or check changes.
   std::optional<Verdict> look(Now now, const model::Allocation& alloc, const Evidence& evidence);
-  Instant deadline() const { return std::min(deadline_, healthy_at_); }
+  Instant deadline() const { return paused_at_ ? Instant::never() : std::min(deadline_, healthy_at_); }
 
  private:
   enum class Tasks { ended, starting, run };
@@ -58,6 +59,7 @@ class Health {
   Instant tasks_since_ = Instant::never();
   Instant checks_since_ = Instant::never();
   Instant healthy_at_ = Instant::never();
+  std::optional<Instant> paused_at_;
 };
 
 }  // namespace core::client

@@ -57,6 +57,7 @@ void HealthWatch::follow(Turn& turn, const std::string& alloc_id) {
     if (one.check.is_in_consul == check.is_in_consul) {
       check.status = one.check.status;
       check.seen_at = one.check.seen_at;
+      check.cannot_run = one.check.cannot_run;
     }
     one.check = std::move(check);
     one.failures.set_run(turn.now.instant, run_of(*runner, one.check.subject));
@@ -79,7 +80,9 @@ void HealthWatch::read_consul(Turn& turn, std::set<std::string>& to_judge) {
       const auto one = checks.find(check.watched.id);
       if (one == checks.end() || (!one->second.check.is_in_consul && check.direct)) continue;
       one->second.check.is_initial = consul_.has_initial_status(one->first);
-      take_status(turn, alloc_id, one->second, consul_.status_of(one->first), turn.now.instant);
+      one->second.check.cannot_run = consul_.cannot_run(one->first);
+      if (!one->second.check.cannot_run)
+        take_status(turn, alloc_id, one->second, consul_.status_of(one->first), turn.now.instant);
       to_judge.insert(alloc_id);
     }
 }
@@ -89,6 +92,8 @@ void HealthWatch::take_outcome(Turn& turn, const Checks::Outcome& outcome) {
   if (alloc == followed_.end() || !alloc->second.contains(outcome.check_id)) return;
   Followed& one = alloc->second.at(outcome.check_id);
   if (one.check.is_in_consul) return;
+  one.check.cannot_run = outcome.cannot_run;
+  if (outcome.cannot_run) return;
   take_status(turn, outcome.alloc_id, one, outcome.status, outcome.asked_at);
   // Failures during the grace period are ignored, so run the check again as soon as the period ends.
   const Instant grace_ends = one.failures.grace_ends(one.check);

@@ -57,6 +57,8 @@ std::optional<std::string> ScriptChecks::ran(Now now, const world::ProgramRan& a
   One& one = all_.at(run.mapped());
   one.running.reset();
   due_.set(run.mapped(), now.instant + one.script.interval);
+  one.cannot_run = answer.code == world::ErrorCode::no_resources;
+  if (one.cannot_run) return run.mapped();
   one.status = status_by(answer);
   one.output = (answer.error.empty() ? answer.output + answer.errors : answer.error).substr(0, longest_output);
   return run.mapped();

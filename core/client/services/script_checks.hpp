@@ -30,11 +30,13 @@ class ScriptChecks {
   /// Returns the scripts that are due, for the task drivers to run. Each has a work token that this class assigns,
   /// starting at 1.
   std::vector<world::RunProgram> take_due(Now now);
-  /// Records a script's result. Returns the check's ID, or nullopt if the check has been removed.
+  /// Records a script's result. Returns the check's ID, or nullopt if the check has been removed. If the agent could
+  /// not start the script, the last result stays, and the caller reports it again so that it does not expire.
   std::optional<std::string> ran(Now now, const world::ProgramRan& answer);
   /// Reports a check's last result to Consul. A check that has not run yet is reported as critical.
   void report(const std::string& check_id, consul::Connection& connection, world::Effects& effects) const;
   CheckStatus status_of(const std::string& check_id) const;
+  bool cannot_run(const std::string& check_id) const { return all_.contains(check_id) && all_.at(check_id).cannot_run; }
   /// Reports the last results for `services`, which have just been registered.
   void report_again(const std::set<std::string>& services, consul::Connection& connection, world::Effects& effects);
   Instant deadline() const;
@@ -45,6 +47,7 @@ class ScriptChecks {
     std::optional<world::WorkToken> running{};
     CheckStatus status = CheckStatus::unknown;  // result of the last run
     std::string output{};
+    bool cannot_run = false;  // see WatchedCheck
   };
 
   std::map<std::string, One> all_;                         // by check ID

@@ -33,6 +33,7 @@ struct WatchedCheck {
   Instant seen_at{};         // when the check ran or Consul reported its status
   std::string service_id{};  // see model::UnhealthyCheck
   bool is_initial = false;   // Consul has not run the check since it was registered, so `status` is no result
+  bool cannot_run = false;   // the agent lacked the resources for the last run, so `status` is that of an earlier one
 
   bool restarts() const { return restart && restart->limit > 0; }
   bool allows_health() const {

@@ -114,6 +114,10 @@ Instant Preparation::deadline() const {
   return earliest;
 }
 
+bool Preparation::has_outdated_file() const {
+  return std::ranges::any_of(steps_, [](const Entry& entry) { return entry.step->has_outdated_file(); });
+}
+
 StoredStep Preparation::stored() const {
   StoredStep out = stored_;
   for (const Entry& entry : steps_)

@@ -32,6 +32,7 @@ class Preparation {
   void started(StepTurn& turn);
   void stop(StepTurn& turn);
   Instant deadline() const;
+  bool has_outdated_file() const;
 
   /// Returns the stored state of all steps, with each entry prefixed by its step's name: "artifacts:0123...".
   StoredStep stored() const;

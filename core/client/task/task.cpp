@@ -26,6 +26,7 @@ constexpr Duration driver_timeout = 5min;             // how long a start waits 
 constexpr Duration slow_start = 5min;                 // a start may include an image pull
 constexpr std::string_view stored_variable = "env:";  // prefix of "NAME=value" in StoredTask::steps
 constexpr std::string_view stored_user = "user:";     // prefix of the dynamic user's ID there
+constexpr std::string_view stored_restart = "restart:";  // prefix of RestartGate::reason() there
 
 Variables stored_variables(const StoredTask& stored) {
   Variables out;
@@ -88,10 +89,13 @@ Task::Task(Turn& turn, const Facilities& facilities, const Placement& placement,
       spec_(&spec),
       runner_(runner_config(facilities, placement, spec), turn.rng.fork(), stored, waits_for_servers),
       preparation_(StoredStep(stored.steps.begin(), stored.steps.end())),
+      restart_gate_(facilities.calls, key(), [this](Turn& next, const TaskRunner::Event& event) { feed(next, event); }),
       remembered_(stored_variables(stored)),
       handle_(stored.handle),
       dynamic_user_(stored_dynamic_user(stored)) {
   if (dynamic_user_) facilities.dynamic_users.restore(*dynamic_user_);
+  for (const std::string& entry : stored.steps)
+    if (entry.starts_with(stored_restart)) restart_gate_.hold(turn.now.instant, entry.substr(stored_restart.size()));
   carry_out(turn, runner_.first_effects());
 }
 
@@ -132,6 +136,10 @@ void Task::feed(Turn& turn, const TaskRunner::Event& event) {
   } else {
     runner_.handle(turn.now, filtered(secrets_, event), effects);
   }
+  if (!is_running() || runner_.is_ending()) restart_gate_.drop();
+  if (base::holds_alternative<TaskRunner::Persisted>(event)) restart_gate_.persisted(turn);
+  if (const auto* const failed = base::get_if<TaskRunner::PersistFailed>(&event))
+    restart_gate_.persist_failed(turn, failed->error);
   carry_out(turn, effects);
   if (!was_dead && is_dead()) {
     carry_out(turn, TaskRunner::StopPreparing{});  // stop the watches of a dead task
@@ -254,21 +262,26 @@ void Task::wake(Turn& turn) {
   }
   if (driver_awaited_until_ && *driver_awaited_until_ <= turn.now.instant) driver_awaited_until_ = Instant::never();
   if (prefetch_.retry_at <= turn.now.instant) prefetch_.retry_at = Instant::never();
+  if (restart_gate_.wake(turn)) has_changes_ = true;
   if (preparation_.deadline() <= turn.now.instant) with_steps(turn, [&](StepTurn& steps) { preparation_.wake(steps); });
   if (runner_.deadline() <= turn.now.instant) feed(turn, TaskRunner::Woken{});
 }
 
 Instant Task::deadline() const {
-  return is_dead() ? Instant::never()
-                   : std::min({runner_.deadline(), preparation_.deadline(), prefetch_.retry_at, assume_running_at_,
-                               driver_awaited_until_.value_or(Instant::never())});
+  return is_dead()
+             ? Instant::never()
+             : std::min({runner_.deadline(), preparation_.deadline(), restart_gate_.deadline(), prefetch_.retry_at,
+                         assume_running_at_, driver_awaited_until_.value_or(Instant::never())});
 }
 
 StoredTask Task::stored() const {
   StoredTask out = runner_.stored();
   StoredStep steps = preparation_.stored();
   for (const auto& [name, value] : remembered_) steps.insert(fmt::format("{}{}={}", stored_variable, name, value));
-  std::erase_if(steps, [](const std::string& entry) { return entry.starts_with(stored_user); });
+  std::erase_if(steps, [](const std::string& entry) {
+    return entry.starts_with(stored_user) || entry.starts_with(stored_restart);
+  });
+  if (const auto reason = restart_gate_.reason()) steps.insert(fmt::format("{}{}", stored_restart, *reason));
   if (dynamic_user_) steps.insert(fmt::format("{}{}", stored_user, *dynamic_user_));
   out.steps.assign(steps.begin(), steps.end());
   return out;
@@ -353,7 +366,7 @@ void Task::act_on(Turn& turn, StepNews& news) {
         else if constexpr (std::same_as<T, StepNoted>)
           note(turn, std::move(said.event));
         else if constexpr (std::same_as<T, RestartWanted>)
-          feed(turn, TaskRunner::RestartRequested{std::move(said.event), said.by_policy});
+          restart(turn, std::move(said));
         else if constexpr (std::same_as<T, RestartTurnWanted>)
           feed(turn, TaskRunner::RestartTurnRequested{said.max_parallel});
         else if constexpr (std::same_as<T, FailWanted>)
@@ -368,6 +381,14 @@ void Task::act_on(Turn& turn, StepNews& news) {
           });
       },
       news);
+}
+
+// A restart by policy is for a task that does not work, so nothing is gained by keeping it.
+void Task::restart(Turn& turn, RestartWanted wanted) {
+  if (wanted.by_policy || !is_running() || runner_.is_ending())
+    return feed(turn, TaskRunner::RestartRequested{std::move(wanted.event), wanted.by_policy});
+  restart_gate_.hold(turn.now.instant, wanted.event.restart_reason);
+  has_changes_ = true;
 }
 
 // ---- TaskRunner effects

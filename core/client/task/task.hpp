@@ -12,6 +12,7 @@
 #include "core/client/task/placement.hpp"
 #include "core/client/task/prefetch.hpp"
 #include "core/client/task/preparation.hpp"
+#include "core/client/task/restart_gate.hpp"
 #include "core/client/task/task_runner.hpp"
 
 namespace core::client {
@@ -66,6 +67,8 @@ class Task final : StepHost {
   const TaskRunner& runner() const { return runner_; }
   bool is_dead() const { return runner_.dead(); }
   bool is_running() const { return runner_.state().state == model::TaskRunState::running; }
+  /// True if the task runs with an old file or an old configuration, because the disk takes no writes.
+  bool is_outdated() const { return is_running() && (preparation_.has_outdated_file() || restart_gate_.is_delayed()); }
   /// True if the task has no process and is not starting one.
   bool is_idle() const { return runner_.dead() || runner_.waiting() || runner_.rests() || waits_to_prepare_; }
   bool waits_to_prepare() const { return waits_to_prepare_; }
@@ -110,6 +113,7 @@ class Task final : StepHost {
   void carry_out(Turn& turn, const TaskRunner::Restarting& restarting);
   void carry_out(Turn& turn, const TaskRunner::NotRestarting& not_restarting);
   void act_on(Turn& turn, StepNews& news);
+  void restart(Turn& turn, RestartWanted wanted);
 
   const Facilities& facilities_;
   const Placement& placement_;
@@ -117,6 +121,7 @@ class Task final : StepHost {
   const model::Task* spec_;  // points into the placement
   TaskRunner runner_;
   Preparation preparation_;
+  RestartGate restart_gate_;
   Prefetch prefetch_;
   SecretFilter secrets_;
   std::optional<Prepared> prepared_;  // the steps' output for this run

@@ -80,7 +80,13 @@ void Containers::look(Turn& turn, Life& life) {
 
 void Containers::on_looked(Turn& turn, Life& life, const Answer& answer) {
   if (succeeded(answer)) return on_found(turn, life, body_of(answer));
-  if (answer.status != 404 || broke(answer)) return drift(turn, life, reason(answer));
+  if (answer.code == world::ErrorCode::no_resources) {
+    // The engine is not at fault, so the container is never lost for this. An exit is reported without its details.
+    life.lost_at = Instant::never();
+    if (!life.exit_code) return drift(turn, life, reason(answer));
+  } else if (answer.status != 404 || broke(answer)) {
+    return drift(turn, life, reason(answer));
+  }
   if (!life.exit_code) return lose(turn, life, "the container no longer exists");
   end(turn, life, world::TaskExited{life.plan.key, *life.exit_code, 0, false});
 }

@@ -45,7 +45,7 @@ void Execs::run(Turn& turn, const std::string& container, world::RunProgram prog
 }
 
 void Execs::on_made(Turn& turn, world::EngineCallId call, const Answer& answer) {
-  if (!succeeded(answer)) return finish(turn, call, "failed to create exec object: " + reason(answer));
+  if (!succeeded(answer)) return finish(turn, call, "failed to create exec object: " + reason(answer), answer.code);
   Exec exec = std::move(execs_.extract(call).mapped());
   exec.id = text_at(body_of(answer), "/Id");
   const boost::json::object body{{"Detach", false}, {"Tty", false}};
@@ -55,7 +55,7 @@ void Execs::on_made(Turn& turn, world::EngineCallId call, const Answer& answer) 
 }
 
 void Execs::on_ran(Turn& turn, world::EngineCallId call, const Answer& answer) {
-  if (!succeeded(answer)) return finish(turn, call, "failed to attach to exec object: " + reason(answer));
+  if (!succeeded(answer)) return finish(turn, call, "failed to attach to exec object: " + reason(answer), answer.code);
   Exec exec = std::move(execs_.extract(call).mapped());
   Outputs out = outputs_of(answer.body);
   const std::size_t limit = exec.program.output_limit;
@@ -66,14 +66,16 @@ void Execs::on_ran(Turn& turn, world::EngineCallId call, const Answer& answer) {
 }
 
 void Execs::on_inspected(Turn& turn, world::EngineCallId call, const Answer& answer) {
-  if (!succeeded(answer)) return finish(turn, call, "failed to inspect exit code of exec object: " + reason(answer));
+  if (!succeeded(answer))
+    return finish(turn, call, "failed to inspect exit code of exec object: " + reason(answer), answer.code);
   execs_.at(call).ran.exit_code = static_cast<std::int32_t>(number_at(body_of(answer), "/ExitCode"));
   finish(turn, call, "");
 }
 
-void Execs::finish(Turn& turn, world::EngineCallId call, std::string error) {
+void Execs::finish(Turn& turn, world::EngineCallId call, std::string error, world::ErrorCode code) {
   auto ended = execs_.extract(call);
   ended.mapped().ran.error = std::move(error);
+  if (code == world::ErrorCode::no_resources) ended.mapped().ran.code = code;
   turn.out.news.emplace_back(std::move(ended.mapped().ran));
 }
 

@@ -30,7 +30,7 @@ class Execs {
   void on_made(Turn& turn, world::EngineCallId call, const Answer& answer);
   void on_ran(Turn& turn, world::EngineCallId call, const Answer& answer);
   void on_inspected(Turn& turn, world::EngineCallId call, const Answer& answer);
-  void finish(Turn& turn, world::EngineCallId call, std::string error);
+  void finish(Turn& turn, world::EngineCallId call, std::string error, world::ErrorCode code = {});
 
   Api& api_;
   std::map<world::EngineCallId, Exec> execs_;  // keyed by the ID of each exec's pending call

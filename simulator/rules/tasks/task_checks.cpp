@@ -19,7 +19,8 @@ constexpr core::Duration consul_recovery{25'000'000'000};
 void TaskChecks::note_faults(NodeId node, TrueTime at) {
   io_sim::World& world = cluster_.world();
   OfNode& known = nodes_[node];
-  known.agent_calm = world.lag(node) > Health::well_lag ? at : std::max(known.agent_calm, world.runs_since(node));
+  const bool is_hindered = world.lag(node) > Health::well_lag || world.disk(node).faults().no_descriptors;
+  known.agent_calm = is_hindered ? at : std::max(known.agent_calm, world.runs_since(node));
   const io_sim::Consul* const consul = world.consul(node);
   const bool is_troubled = consul == nullptr || !consul->is_up() ||
                            std::exchange(known.consul_life, consul->life()) != consul->life() ||

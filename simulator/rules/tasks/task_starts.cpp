@@ -80,7 +80,7 @@ void TaskStarts::note(Node& node, std::uint64_t life, const world::Effect& effec
   if (const auto* install = core::base::get_if<world::InstallArtifact>(&effect))
     if (auto staged = node.asked.extract({life, install->staged}))
       node.asked[{life, install->token}] = std::move(staged.mapped());
-  if (const auto* write = core::base::get_if<world::WriteTaskFile>(&effect))
+  if (const auto* write = core::base::get_if<world::WriteTaskFile>(&effect); write && !write->is_trial)
     node.asked[{life, write->token}] = {write->key, std::string(file_prefix) + write->path};
   if (const auto* gone = core::base::get_if<world::RemoveAllocDir>(&effect)) {
     std::erase_if(node.there, [&](const auto& entry) { return entry.first.alloc_id == gone->alloc_id; });

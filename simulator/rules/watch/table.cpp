@@ -32,6 +32,7 @@
 #include "simulator/rules/tasks/dns_answers.hpp"
 #include "simulator/rules/tasks/early_fetches.hpp"
 #include "simulator/rules/tasks/mesh.hpp"
+#include "simulator/rules/tasks/outlive.hpp"
 #include "simulator/rules/tasks/plugin_harm.hpp"
 #include "simulator/rules/tasks/serving_lists.hpp"
 #include "simulator/rules/tasks/serving_reports.hpp"
@@ -183,6 +184,8 @@ constexpr RuleRow cluster_rows[] = {
      rule_from<TaskTemplates, &RuleSetup::cluster, &RuleSetup::coverage>},
     {"UNDISTURBED", "A running task's files change only with its job or inputs, not with agent restarts or new tokens.",
      Scope::region, rule_from<Undisturbed, &RuleSetup::cluster, &RuleSetup::coverage>},
+    {"OUTLIVE", "A write or a check that its node cannot make does not fail, restart or unlist a running task.",
+     Scope::region, [](RuleSetup& setup) { return make_outlive(*setup.cluster); }},
     {"CHECKS", "`check_restart` respects `limit`, `grace` and `shutdown_delay`.", Scope::region, make_task_checks},
     {"HEALTHY", "Allocation health follows the checks."},
     {"LISTED", "Consul lists services, with their ports and tags, while they run."},

@@ -248,7 +248,7 @@ void Rig::carry_out(const world::Effect& effect) {
           to_tell_.push_back(world::TaskFileWritten{what.token, ""});
         } else if constexpr (std::same_as<T, world::WriteTaskFile>) {
           if (host_holds_work_) return;
-          files_[{what.key.alloc_id, what.path}] = what.bytes;
+          if (!what.is_trial) files_[{what.key.alloc_id, what.path}] = what.bytes;
           to_tell_.push_back(world::TaskFileWritten{what.token, ""});
         } else if constexpr (std::same_as<T, world::Compute>) {
           what.work->run();

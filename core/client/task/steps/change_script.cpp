@@ -1,14 +1,19 @@
 #include "core/client/task/steps/change_script.hpp"
 
+#include <algorithm>
+#include <utility>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "core/client/task/task_event.hpp"
+#include "core/describe/compare.hpp"
 
 namespace core::client {
 namespace {
 
 constexpr Duration default_timeout = 5s;
+constexpr Duration script_retry = 5s;
 constexpr std::uint64_t output_limit = 4096;  // small, because the script's output is discarded
 
 void change_script_ran(StepTurn& turn, const model::ChangeScript& script, const world::ProgramRan& answer) {
@@ -42,8 +47,19 @@ void ChangeScripts::run(StepTurn& turn, const model::ChangeScript& script) {
   program.output_limit = output_limit;
   calls_.open<world::ProgramRan>(
       turn, program, "the change script " + script.command,
-      [script](StepTurn& next, const world::ProgramRan& answer) { change_script_ran(next, script, answer); });
+      [this, script](StepTurn& next, const world::ProgramRan& answer) {
+        if (answer.code != world::ErrorCode::no_resources) return change_script_ran(next, script, answer);
+        if (not_started_.empty()) retry_at_ = next.now.instant + script_retry;
+        if (std::ranges::none_of(not_started_, [&](const auto& other) { return describe::equal(other, script); }))
+          not_started_.push_back(script);
+      });
   turn.news.emplace_back(RunWanted{std::move(program)});
+}
+
+void ChangeScripts::wake(StepTurn& turn) {
+  if (deadline() > turn.now.instant) return;
+  for (const model::ChangeScript& script : std::exchange(not_started_, {}))
+    if (turn.is_running) run(turn, script);
 }
 
 }  // namespace core::client

@@ -149,9 +149,16 @@ class CsiPluginStep final : public Step {
     world::RunProgram call = csi_call(plugin_.socket, method, {}, probe_timeout);
     calls_.send<world::ProgramRan>(turn, std::move(call), fmt::format("the response to {}", method),
                                    [this, question](StepTurn& next, const world::ProgramRan& ran) {
+                                     if (ran.code == world::ErrorCode::no_resources) return postpone(next);
                                      answered(next, question,
                                               plugin_questions[question].read(helper_result(ran), plugin_.info));
                                    });
+  }
+
+  // The plugin was not asked, so its health is unchanged, and the time does not count against it.
+  void postpone(const StepTurn& turn) {
+    probe_at_ = turn.now.instant + longest_probe_wait;
+    healthy_by_ += longest_probe_wait;
   }
 
   void answered(StepTurn& turn, std::size_t question, const std::string& error) {

@@ -11,13 +11,13 @@
 #include <fmt/format.h>
 #include <boost/json/object.hpp>
 
+#include "core/client/task/steps/file_writer.hpp"
 #include "core/client/task/task_event.hpp"
 
 namespace core::client {
 namespace {
 
 constexpr Duration missing_tokens_told_after = 3s;
-constexpr Duration token_write_retry = 5s;
 // prefixes the stored renewal time (Unix nanoseconds, or 0 for no expiry)
 constexpr std::string_view renewal_mark = "renewal ";
 
@@ -55,7 +55,7 @@ class Identities final : public Step {
     waits_ = !turn.task_runs;
     tokens_.clear();  // discard the previous run's tokens
     changed_.clear();
-    unwritten_.clear();
+    writer_.forget();
     if (waits_) tell_at_ = turn.now.instant + missing_tokens_told_after;
     look(turn);
   }
@@ -65,24 +65,21 @@ class Identities final : public Step {
   }
 
   void wake(StepTurn& turn) override {
-    if (retry_at_ <= turn.now.instant)
-      for_each_identity(turn.place.task, [&](const model::WorkloadIdentity& identity) {
-        if (unwritten_.contains(name_of(identity))) write(turn, identity);
-      });
+    writer_.wake(turn);
     if (tell_at_ > turn.now.instant) return;
     tell_at_ = Instant::never();
     if (waits_ && tokens_.empty())
       turn.news.emplace_back(
           StepNoted{task_event::of_source("Identity", "Waiting for the servers to sign the workload identities")});
   }
-  Instant deadline() const override { return unwritten_.empty() ? tell_at_ : std::min(tell_at_, retry_at_); }
+  Instant deadline() const override { return std::min(tell_at_, writer_.deadline()); }
+  bool has_outdated_file() const override { return writer_.is_delayed(); }
 
   void stop(StepTurn& turn) override {
     turn.catalogue.forget(turn.key());
-    writes_.cancel_all();
+    writer_.forget();
     tokens_.clear();
     changed_.clear();
-    unwritten_.clear();
     waits_ = false;
     tell_at_ = Instant::never();
   }
@@ -117,45 +114,32 @@ class Identities final : public Step {
       if (!before.empty()) changed_.insert(name);
       if (identity.file) write(turn, identity);
     });
-    if (!writes_.has_open()) writes_ended(turn);
+    if (writer_.is_idle()) writes_ended(turn);
   }
 
   void write(StepTurn& turn, const model::WorkloadIdentity& identity) {
     const std::string name = name_of(identity);
-    unwritten_.erase(name);
     const std::string file = name == "default" ? "secrets/nomad_token" : fmt::format("secrets/nomad_{}.jwt", name);
     const auto path = path_in_alloc(turn.place, identity.filepath.empty() ? file : identity.filepath, false);
     if (!path) return;
     // Make the task's user the owner of the file, because `filepath` may point outside the protected `secrets`
     // directory.
-    writes_.send<world::TaskFileWritten>(
-        turn,
-        world::WriteTaskFile{.key = turn.key(), .path = *path, .bytes = tokens_[name], .owner = turn.place.task.user},
-        "the disk to write " + *path,
-        [this, name](StepTurn& next, const world::TaskFileWritten& answer) { written(next, name, answer.error); });
+    writer_.write(turn, name, {.key = turn.key(), .path = *path, .bytes = tokens_[name], .owner = turn.place.task.user},
+                  [this](StepTurn& next, const FileWriter::Written& how) { written(next, how.error); });
   }
 
-  void written(StepTurn& turn, const std::string& name, const std::string& error) {
-    if (!error.empty() && waits_) {
+  void written(StepTurn& turn, const std::string& error) {
+    if (!error.empty()) {
       stop(turn);
       turn.news.emplace_back(StepFailed{task_event::setup_failure(error, false), true});
-      return;
+    } else if (writer_.is_idle()) {
+      writes_ended(turn);
     }
-    if (!error.empty()) {
-      turn.client.log(world::LogLevel::warn, "failed to write a renewed identity token, retrying",
-                      {{"alloc_id", turn.place.alloc.id},
-                       {"task", turn.place.task.name},
-                       {"identity", name},
-                       {"error", turn.secrets.apply(error)}});
-      unwritten_.insert(name);
-      retry_at_ = turn.now.instant + token_write_retry;
-    }
-    if (!writes_.has_open()) writes_ended(turn);
   }
 
+  // The old renewal time stays while a file is outdated, so that a restarted agent renews immediately.
   void writes_ended(StepTurn& turn) {
-    // Keep the old renewal time while a file is outdated, so that a restarted agent renews immediately.
-    if (unwritten_.empty()) renew_at_ = next_renewal_;
+    renew_at_ = next_renewal_;
     if (waits_) {
       variables_.clear();
       for_each_identity(turn.place.task, [&](const model::WorkloadIdentity& identity) {
@@ -171,7 +155,7 @@ class Identities final : public Step {
     }
     for_each_identity(turn.place.task, [&](const model::WorkloadIdentity& identity) {
       const std::string name = name_of(identity);
-      if (unwritten_.contains(name) || changed_.erase(name) == 0) return;
+      if (changed_.erase(name) == 0) return;
       const std::string why = fmt::format("Identity[{}]: new token acquired", name);
       if (identity.change_mode == "restart") turn.news.emplace_back(RestartWanted{task_event::restart_signaled(why)});
       if (identity.change_mode == "signal")
@@ -184,11 +168,9 @@ class Identities final : public Step {
   std::map<std::string, std::string> tokens_;
   Variables variables_;               // the variables that the current run started with
   std::set<std::string> changed_;     // renewed identities whose `change_mode` has not been applied yet
-  std::set<std::string> unwritten_;   // renewed identities whose write failed and is repeated at `retry_at_`
   std::optional<WallTime> renew_at_;  // renewal time of the tokens given to the task
   WallTime next_renewal_;             // renewal time of `tokens_`
-  StepCalls writes_;
-  Instant retry_at_ = Instant::never();
+  FileWriter writer_{waits_};
   Instant tell_at_ = Instant::never();
 };
 

@@ -188,6 +188,8 @@ class Step {
   virtual StoredStep stored() const { return {}; }
   /// After begin() with `task_runs`, returns true while later steps must wait for this step's output.
   virtual bool holds_later_steps() const { return false; }
+  /// Returns FileWriter::is_delayed(), if the step has such a writer.
+  virtual bool has_outdated_file() const { return false; }
 };
 
 enum class StepSpan {

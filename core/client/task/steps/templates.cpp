@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "core/client/task/steps/change_script.hpp"
+#include "core/client/task/steps/file_writer.hpp"
 #include "core/client/task/steps/missing_inputs.hpp"
 #include "core/client/task/steps/template_files.hpp"
 #include "core/client/task/steps/template_inputs.hpp"
@@ -102,12 +103,15 @@ class Templates final : public Step {
 
   void wake(StepTurn& turn) override {
     memory_.wake(turn);
+    writer_.wake(turn);
+    scripts_.wake(turn);
     if (report_missing_at_ <= turn.now.instant) report_missing(turn);
     advance(turn);
   }
 
   Instant deadline() const override {
-    Instant earliest = std::min({report_missing_at_, inputs_.deadline(), memory_.deadline()});
+    Instant earliest =
+        std::min({report_missing_at_, inputs_.deadline(), memory_.deadline(), writer_.deadline(), scripts_.deadline()});
     const bool renders = may_render();
     const bool acts = may_act();
     const bool may_restart = all_have_rendered();
@@ -130,6 +134,8 @@ class Templates final : public Step {
     turn.catalogue.forget(turn.key());  // also releases the identity used to read variables
     task_waits_ = false;
   }
+
+  bool has_outdated_file() const override { return writer_.is_delayed(); }
 
   StoredStep stored() const override {
     StoredStep out = stored_;
@@ -166,7 +172,7 @@ class Templates final : public Step {
   }
   bool may_render() const { return pass_ == nullptr && !(task_waits_ && passes_to_settle_ >= max_passes_to_settle); }
   // Files that change together, such as a certificate and its key, are all written before the task is notified.
-  bool may_act() const { return !holds_actions_ && !any_is_writing(); }
+  bool may_act() const { return !holds_actions_ && !any_is_writing() && !catches_up_; }
 
   void open(StepTurn& turn) {
     const bool renders_again =
@@ -185,7 +191,7 @@ class Templates final : public Step {
     memory_.cancel();
     inputs_.clear(turn);
     all_.clear();
-    ++generation_;
+    writer_.forget();
     told_missing_.clear();
     report_missing_at_ = Instant::never();
   }
@@ -253,6 +259,7 @@ class Templates final : public Step {
   void advance(StepTurn& turn) {
     if (may_render())
       if (const auto begun = begin_pass(turn); !begun) return fail(turn, begun.error());
+    catches_up_ = catches_up_ && pass_ != nullptr;
     inputs_.ask(turn);
     if (may_act()) act(turn);
     if (task_waits_ && pass_ == nullptr && all_have_rendered() && !any_is_writing()) let_task_start(turn);
@@ -354,24 +361,21 @@ class Templates final : public Step {
 
   void write(StepTurn& turn, const One& one, std::string text) {
     const model::Template& spec = one.spec(turn);
-    writes_.send<world::TaskFileWritten>(
-        turn,
-        world::WriteTaskFile{.key = turn.key(),
-                             .path = one.destination,
-                             .bytes = std::move(text),
-                             .mode = one.mode,
-                             .uid = spec.uid,
-                             .gid = spec.gid},
-        "the disk to write " + one.destination,
-        [this, index = one.index, generation = generation_](StepTurn& next, const world::TaskFileWritten& answer) {
-          if (generation == generation_) written(next, all_[index], answer.error);
-        });
+    writer_.write(turn, std::to_string(one.index),
+                  {.key = turn.key(),
+                   .path = one.destination,
+                   .bytes = std::move(text),
+                   .mode = one.mode,
+                   .uid = spec.uid,
+                   .gid = spec.gid},
+                  [this, index = one.index](StepTurn& next, const auto& how) { written(next, all_[index], how); });
   }
 
-  void written(StepTurn& turn, One& one, const std::string& error) {
+  void written(StepTurn& turn, One& one, const FileWriter::Written& how) {
     // A full disk may be temporary, so apply the restart policy.
-    if (!error.empty())
-      return fail(turn, fmt::format("failed to write \"{}\": {}", one.spec(turn).dest_path, error), true);
+    if (!how.error.empty())
+      return fail(turn, fmt::format("failed to write \"{}\": {}", one.spec(turn).dest_path, how.error), true);
+    catches_up_ = catches_up_ || how.was_delayed;
     one.written_version = memory_.version(one.index);
     one.state.written(turn.now.instant, turn.rng);
     advance(turn);
@@ -473,10 +477,10 @@ class Templates final : public Step {
   TemplateMemory memory_;
   std::shared_ptr<TemplateRendering> pass_;  // null unless a pass is running
   StepCalls pass_call_;
-  StepCalls writes_;              // never cancelled, because a poststop task may read the files
-  std::uint32_t generation_ = 0;  // incremented when `all_` is cleared, so that results of older writes are ignored
   ChangeScripts scripts_;
   bool task_waits_ = false;
+  FileWriter writer_{task_waits_};
+  bool catches_up_ = false;    // actions wait for the pass that follows a delayed write
   bool holds_actions_ = true;  // actions are deferred until the task has started
   bool is_first_run_ = false;  // this is the first run with these files
   int passes_to_settle_ = 0;   // extra passes before the start, after all templates were rendered

@@ -1,10 +1,12 @@
 #include "core/client/task/steps/vault_token.hpp"
 
+#include <algorithm>
 #include <string>
 
 #include <fmt/format.h>
 #include <boost/json/object.hpp>
 
+#include "core/client/task/steps/file_writer.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/vault/session.hpp"
 
@@ -12,13 +14,15 @@ namespace core::client {
 namespace {
 
 constexpr Duration missing_identity_report_delay = 3s;
+constexpr const char* untold_mark = "~untold";  // sorts after every token
 constexpr std::uint32_t for_its_user = 0600;
 constexpr std::uint32_t for_any_user = 0644;  // for containers, whose user is unknown to the client
 
 class VaultToken final : public Step {
  public:
-  // The stored state is the task's current token.
-  explicit VaultToken(const StoredStep& stored) : stored_token_(stored.empty() ? "" : *stored.begin()) {}
+  // The stored state is the task's current token, and `untold_mark` while the task has not been given it.
+  explicit VaultToken(const StoredStep& stored)
+      : is_replacement_(stored.contains(untold_mark)), stored_token_(stored.empty() ? "" : *stored.begin()) {}
 
   void begin(StepTurn& turn) override {
     if (turn.task_runs && (config_of(turn) == nullptr || stored_token_.empty())) return;  // there is nothing to renew
@@ -26,9 +30,10 @@ class VaultToken final : public Step {
       return fail(turn,
                   fmt::format("no client configuration found for Vault cluster \"{}\"", vault_block_of(turn).cluster));
     waits_ = !turn.task_runs;
+    writer_.forget();
     open(turn);
     if (turn.task_runs) {
-      share_token(turn);
+      is_replacement_ ? on_token_ready(turn) : share_token(turn);
       set_variables(turn);
     } else {
       session_->need(turn.now);
@@ -44,6 +49,7 @@ class VaultToken final : public Step {
   }
 
   void wake(StepTurn& turn) override {
+    writer_.wake(turn);
     if (report_at_ <= turn.now.instant) {
       report_at_ = Instant::never();
       if (waits_ && !has_identity_) note(turn, "Waiting for the servers to sign the task's identity");
@@ -52,12 +58,14 @@ class VaultToken final : public Step {
   }
 
   Instant deadline() const override {
-    return is_open_ && session_ ? std::min(report_at_, session_->deadline()) : Instant::never();
+    return is_open_ && session_ ? std::min({report_at_, session_->deadline(), writer_.deadline()}) : Instant::never();
   }
+  bool has_outdated_file() const override { return writer_.is_delayed(); }
 
   void stop(StepTurn& turn) override {
     turn.catalogue.forget(turn.key());
     calls_.cancel_all();
+    writer_.forget();
     if (session_) session_->forget_call();
     is_open_ = waits_ = false;
     is_replacement_ = false;
@@ -66,7 +74,8 @@ class VaultToken final : public Step {
 
   StoredStep stored() const override {
     const std::string& token = session_ ? session_->token() : stored_token_;
-    return token.empty() ? StoredStep{} : StoredStep{token};
+    if (token.empty()) return {};
+    return is_replacement_ ? StoredStep{token, untold_mark} : StoredStep{token};
   }
 
  private:
@@ -132,17 +141,16 @@ class VaultToken final : public Step {
   void on_token_ready(StepTurn& turn) {
     share_token(turn);
     if (vault_block_of(turn).disable_file) return file_is_there(turn);
-    last_write_ = calls_.send<world::TaskFileWritten>(
-        turn,
-        world::WriteTaskFile{.key = turn.key(),
-                             .path = path_in_alloc(turn.place, "secrets/vault_token", false).value(),
-                             .bytes = session_->token(),
-                             .mode = turn.abilities.hides_user() ? for_any_user : for_its_user},
-        "the disk to write the Vault token", [this](StepTurn& next, const world::TaskFileWritten& written) {
-          if (written.token.value != last_write_.value) return;  // a newer token is being written
-          if (!written.error.empty()) return fail(next, "failed to write Vault token to disk: " + written.error);
-          file_is_there(next);
-        });
+    writer_.write(turn, "token",
+                  {.key = turn.key(),
+                   .path = path_in_alloc(turn.place, "secrets/vault_token", false).value(),
+                   .bytes = session_->token(),
+                   .mode = turn.abilities.hides_user() ? for_any_user : for_its_user},
+                  [this](StepTurn& next, const FileWriter::Written& written) {
+                    if (!written.error.empty())
+                      return fail(next, "failed to write Vault token to disk: " + written.error);
+                    file_is_there(next);
+                  });
   }
 
   void file_is_there(StepTurn& turn) {
@@ -193,7 +201,7 @@ class VaultToken final : public Step {
   std::optional<vault::Session> session_;
   std::string stored_token_;  // restored token, kept until the session is created
   StepCalls calls_;
-  parts::Ticket last_write_;
+  FileWriter writer_{waits_};
   std::string told_;  // the last reported failure
   Instant report_at_ = Instant::never();
 };

@@ -84,6 +84,15 @@ void DockerRig::carry_out(const world::Effects& effects) {
         });
         continue;
       }
+      if (lacks_descriptors && !call->when_there) {
+        with_driver([&](drivers::Driver& driver, core::Now at, drivers::Out& out) {
+          driver.handle(at,
+                        world::EngineAnswered{
+                            .call = call->call, .error = "too many open files", .code = world::ErrorCode::no_resources},
+                        out);
+        });
+        continue;
+      }
       asked.push_back(call->method + ' ' + (target.starts_with("/v1.41") ? target.substr(6) : target));
       if (const auto auth = call->headers.find("X-Registry-Auth"); auth != call->headers.end())
         headers_of_pulls.push_back(auth->second);

@@ -61,6 +61,7 @@ class DockerRig {
   std::string last_creation;                    // the last container create request
   /// Decides whether a response is lost after the engine has executed the request.
   std::function<bool()> loses_answer;
+  bool lacks_descriptors = false;  // no new request reaches the engine
 
  private:
   void carry_out(const core::world::Effects& effects);
