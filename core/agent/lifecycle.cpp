@@ -38,6 +38,7 @@ void Lifecycle::stood_still(Turn& turn, Duration time) {
   turn.log(world::LogLevel::warn, "agent", "the process was paused or busy; timeouts were extended",
            {{"for", describe::duration_text(time)}});
   if (server_) server_.feed(turn, server::Stalled{time});
+  if (client_) client_.feed(turn, client::StoodStill{time});
 }
 
 void Lifecycle::on(Turn& turn, const world::Signalled& event) {

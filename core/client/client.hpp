@@ -230,6 +230,11 @@ struct WarningsChanged {
   std::map<std::string, std::string> warnings;
 };
 
+/// The process or its machine stood still for `time`, which Now::instant has not counted (core/agent/clock.hpp).
+struct StoodStill {
+  Duration time{};
+};
+
 /// The host's and disk's answers arrive as they are, in `world`; so do wishes of operators that concern a running task.
 struct EventKinds
     : base::Alternatives<
@@ -242,7 +247,7 @@ struct EventKinds
           world::HostMeasured, world::TaskSocketFailed, VolumeCalled, LookAtHostAgain, world::Computed,
           world::TasksFound, world::TaskAdjusted, world::DnsListening, world::DnsQueried, world::DnsForwarded,
           world::PluginStarted, world::PluginEnded, world::PluginLogged, world::PluginAnswered,
-          world::PluginTaskPrepared, world::PluginTaskReleased, WarningsChanged> {};
+          world::PluginTaskPrepared, world::PluginTaskReleased, WarningsChanged, StoodStill> {};
 using Event = base::Variant<EventKinds>;
 
 /// What a driver tells of such a wish. Of others the host tells the agent itself.

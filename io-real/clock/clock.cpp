@@ -15,8 +15,10 @@ std::int64_t nanoseconds(clockid_t clock) {
 
 core::Instant monotonic_now() { return {nanoseconds(CLOCK_MONOTONIC)}; }
 
+core::Instant instant_now() { return {nanoseconds(CLOCK_BOOTTIME)}; }
+
 core::WallTime wall_now() { return {nanoseconds(CLOCK_REALTIME)}; }
 
-core::Now now() { return {monotonic_now(), wall_now()}; }
+core::Now now() { return {instant_now(), wall_now()}; }
 
 }  // namespace io_real::clock

@@ -7,6 +7,8 @@ namespace io_real::clock {
 
 /// CLOCK_MONOTONIC, the clock of std::chrono::steady_clock.
 core::Instant monotonic_now();
+/// CLOCK_BOOTTIME, the clock of events. Unlike CLOCK_MONOTONIC, it counts while the machine is suspended.
+core::Instant instant_now();
 /// CLOCK_REALTIME.
 core::WallTime wall_now();
 core::Now now();

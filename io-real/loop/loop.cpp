@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <chrono>
 #include <csignal>
 #include <deque>
@@ -14,6 +15,7 @@
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include "io-real/clock/alarm.hpp"
 #include "io-real/clock/clock.hpp"
 #include "io-real/disk/file_disk.hpp"
 #include "io-real/disk/memory_disk.hpp"
@@ -26,6 +28,7 @@
 #include "io-real/loop/slow_events.hpp"
 #include "io-real/loop/workers.hpp"
 #include "io-real/net/datagrams.hpp"
+#include "io-real/net/go_error.hpp"
 #include "io-real/net/intake.hpp"
 #include "io-real/net/resolver.hpp"
 #include "io-real/telemetry/inspector.hpp"
@@ -164,7 +167,7 @@ struct Loop::Impl {
 
   LoopConfig config;
   asio::io_context context{1};
-  asio::steady_timer timer{context};
+  clock::Alarm alarm{context, [this] { timer_fired(); }};
   asio::signal_set signals{context};
   ServiceNotifier service{config.service};
   asio::steady_timer beat_timer{context};
@@ -202,6 +205,7 @@ struct Loop::Impl {
 };
 
 std::expected<void, std::string> Loop::Impl::open() {
+  if (!alarm.open()) return std::unexpected("failed to create a timer: " + net::go_error(errno));
   auto sink = LogSink::open(config.log);
   if (!sink) return std::unexpected(sink.error());
   log = std::move(*sink);
@@ -286,7 +290,7 @@ void Loop::Impl::turn() {
     for (const world::StreamId stream : machine->urgent_streams()) streams->read_now(stream);
   queue.take_posted();
   const bool is_crowded = queue.size() >= events_of_a_busy_turn;
-  const core::Instant began = clock::monotonic_now();
+  const core::Instant began = clock::instant_now();
   if (was_busy || is_crowded)
     for (std::size_t left = queue.prioritize(machine->urgent_streams()); left != 0 && !exit_code; --left) handle_next();
   const core::Instant ends = std::max(began, now.instant) + longest_turn;
@@ -306,14 +310,14 @@ void Loop::Impl::turn() {
 void Loop::Impl::run_brief_work() {
   std::vector<world::ComputeToken> done;
   for (world::Compute& compute : std::exchange(brief, {})) {
-    const core::Instant began = clock::monotonic_now();
+    const core::Instant began = clock::instant_now();
     if (was_busy || began < brief_paused_until) {
       hand_over(std::move(compute));
       continue;
     }
     compute.work->run();
     done.push_back(compute.token);
-    if (const core::Duration took = clock::monotonic_now() - began; took > longest_brief_work)
+    if (const core::Duration took = clock::instant_now() - began; took > longest_brief_work)
       brief_paused_until = began + took * pause_after_long_work;
   }
   for (const world::ComputeToken token : done)
@@ -330,7 +334,7 @@ void Loop::Impl::handle_next() {
 
 // A machine that gathers what comes together wants to be woken as soon as all of that is told: no timer is that soon.
 void Loop::Impl::wake_if_due() {
-  if (machine->deadline() <= std::max(now.instant, clock::monotonic_now())) tell(world::Woken{});
+  if (machine->deadline() <= std::max(now.instant, clock::instant_now())) tell(world::Woken{});
 }
 
 void Loop::Impl::tell(const world::Event& event) {
@@ -354,7 +358,7 @@ void Loop::Impl::tell(const world::Event& event) {
     core::base::visit([this](auto& each) { on(each); }, effect);
     if (exit_code) return;
   }
-  const core::Instant ended_at = clock::monotonic_now();
+  const core::Instant ended_at = clock::instant_now();
   if (inspector->trace().is_recording()) inspector->trace().add(event, read.instant, ended_at, effects.size());
   if (auto slow = slow_events.end(event, ended_at)) post(std::move(*slow));
 }
@@ -379,10 +383,7 @@ void Loop::Impl::set_timer() {
   // A timer that fires too early is set anew then: cheaper than moving it at every event.
   if (deadline >= timer_at) return;
   timer_at = deadline;
-  timer.expires_at(std::chrono::steady_clock::time_point(std::chrono::nanoseconds(deadline.ns)));
-  timer.async_wait([this, deadline](boost::system::error_code stopped) {
-    if (!stopped && deadline == timer_at) timer_fired();
-  });
+  alarm.set(deadline);
 }
 
 void Loop::Impl::timer_fired() {
@@ -448,7 +449,7 @@ void Loop::Impl::begin_end() {
   signals.remove(SIGTERM, ignored);
   signals.cancel(ignored);
   beat_timer.cancel();
-  timer.cancel();
+  alarm.close();
   if (datagrams) datagrams->stop();
   streams->stop();
   http->stop();

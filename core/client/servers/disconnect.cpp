@@ -4,6 +4,11 @@
 #include <utility>
 
 namespace core::client {
+namespace {
+
+constexpr Duration usual_heartbeat_grace = 10s;  // the servers mark a node down so long after its heartbeat was due
+
+}  // namespace
 
 void Disconnect::on(Turn& turn, const ClientStarted& started) {
   last_contact_at_ = turn.now.instant;
@@ -16,10 +21,15 @@ void Disconnect::on(Turn& turn, const Registered& registered) {
   if (registered.heartbeat_ttl > Duration{}) heard(turn);
 }
 
+void Disconnect::on(Turn& turn, const StoodStill& pause) {
+  woke_at_ = turn.now.instant;
+  paused_ += pause.time;
+}
+
 void Disconnect::heard(Turn& turn) {
   last_contact_at_ = turn.now.instant;
   ttl_ = heartbeat_.ttl();
-  overdue_at_start_ = {};
+  overdue_at_start_ = paused_ = {};
   due_to_persist_ = turn.now.wall + ttl_;
 }
 
@@ -32,7 +42,8 @@ void Disconnect::follow(const std::string& alloc_id) {
 void Disconnect::wake(Turn& turn) {
   const bool has_limits = !limits_.empty();
   if (deadline() <= turn.now.instant)
-    for (const std::string& id : limits_.due(Instant{} + (turn.now.instant - last_contact_at_) + overdue_at_start_)) {
+    for (const std::string& id :
+         limits_.due(Instant{} + (turn.now.instant - last_contact_at_) + paused_ + overdue_at_start_)) {
       limits_.erase(id);
       AllocRunner* const runner = allocs_.find(id);
       if (runner == nullptr || !runner->longest_disconnect()) continue;  // its notice is still queued
@@ -51,7 +62,11 @@ Instant Disconnect::deadline() const {
   if (limits_.empty()) return Instant::never();
   // Wait at least one heartbeat TTL plus the call timeout, so that allocations are not stopped between two regular
   // heartbeats or before a restarted agent can reach a server.
-  return last_contact_at_ + std::max(limits_.earliest() - Instant{} - overdue_at_start_, ttl_ + Heartbeat::timeout);
+  const Duration limit = std::max(limits_.earliest() - Instant{} - overdue_at_start_, ttl_ + Heartbeat::timeout);
+  if (paused_ == Duration{}) return last_contact_at_ + limit;
+  const Instant silent_since = last_contact_at_ - paused_;
+  const Instant last_chance = std::min(woke_at_ + Heartbeat::timeout, silent_since + ttl_ + usual_heartbeat_grace);
+  return std::max({silent_since + limit, last_chance, at_once});
 }
 
 }  // namespace core::client

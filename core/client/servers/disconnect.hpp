@@ -4,6 +4,10 @@
 // An agent restart must not extend this time limit. While any allocation sets `stop_on_client_after`, the client
 // persists the next heartbeat's due time after each response. A restarted agent measures the disconnection from that
 // time.
+//
+// Nor must a suspension of the machine extend it. The agent's clock leaves such pauses out, so they are added here.
+// After a pause that the servers have certainly noticed, the tasks stop at once. After a shorter one, a heartbeat gets
+// its chance first. The wall clock plays no part in this, because a step of it looks the same as a pause.
 #pragma once
 
 #include "core/client/alloc/allocations.hpp"
@@ -18,12 +22,14 @@ class Disconnect {
   Disconnect(Calls& calls, const Store& store, Allocations& allocs, const Heartbeat& heartbeat)
       : store_(store), allocs_(allocs), heartbeat_(heartbeat), calls_(calls) {}
 
-  using Hooks = parts::Hooks<parts::Timer, ClientStarted, Registered, HeartbeatAnswered, AllocChanged, AllocRemoved>;
+  using Hooks =
+      parts::Hooks<parts::Timer, ClientStarted, Registered, HeartbeatAnswered, AllocChanged, AllocRemoved, StoodStill>;
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const Registered& registered);
   void on(Turn& turn, const HeartbeatAnswered&) { heard(turn); }
   void on(Turn&, const AllocChanged& changed) { follow(changed.alloc_id); }
   void on(Turn&, const AllocRemoved& removed) { limits_.erase(removed.alloc_id); }
+  void on(Turn& turn, const StoodStill& pause);
   void wake(Turn& turn);
   Instant deadline() const;
 
@@ -39,6 +45,8 @@ class Disconnect {
   Instant last_contact_at_;      // time of the last server contact; initially the agent's start time
   Duration ttl_{};               // heartbeat TTL received at the last contact
   Duration overdue_at_start_{};  // how long the heartbeat was overdue at startup; zero after contact
+  Duration paused_{};            // how long the agent has stood still since the last contact
+  Instant woke_at_;              // the end of the last of those pauses
   WallTime due_to_persist_;      // due time to persist; unset if the disk is up to date
 };
 

@@ -39,6 +39,11 @@ void Heartbeat::on(Turn&, const NodeIdsInUse&) {
   stamp_ = 0;
 }
 
+// The servers have gone on counting.
+void Heartbeat::on(Turn& turn, const StoodStill& pause) {
+  if (send_at_ != Instant::never()) send_at_ = std::max(turn.now.instant, send_at_ - pause.time);
+}
+
 void Heartbeat::set_quick(Instant now, bool is_quick) {
   const bool begins = !std::exchange(wants_quick_, is_quick) && is_quick;
   if (begins && !sent_quick_ && send_at_ != Instant::never()) send_at_ = now;

@@ -19,10 +19,11 @@ class Heartbeat {
   /// seconds.
   static constexpr Duration timeout = 3s;
 
-  using Hooks = parts::Hooks<parts::Timer, Registered, IdentityRenewalWanted, NodeIdsInUse>;
+  using Hooks = parts::Hooks<parts::Timer, Registered, IdentityRenewalWanted, NodeIdsInUse, StoodStill>;
   void on(Turn& turn, const Registered& registered);
   void on(Turn& turn, const IdentityRenewalWanted&);
   void on(Turn& turn, const NodeIdsInUse&);
+  void on(Turn& turn, const StoodStill& pause);
   void wake(Turn& turn);
   Instant deadline() const { return send_at_; }
 

@@ -34,6 +34,7 @@ class CutOff final : public Rule {
     if (found == clients_.end()) return std::nullopt;
     Client& client = found->second;
     follow_restart(step.node, client);
+    if (Wrong wrong = judge_waking(step, client)) return Violation{"CUTOFF", step.at, std::move(*wrong), step.node};
     if (has_own_answer(step.node, client) || core::base::holds_alternative<core::world::StreamReceived>(step.event))
       note_contact(step.node, client);
     for (const core::world::Effect& effect : step.effects) {
@@ -53,8 +54,11 @@ class CutOff final : public Rule {
   Wrong at_intervals(const Round& round) override {
     for (auto& [node, client] : clients_) {
       follow_restart(node, client);
-      // A suspended machine's timers stand still.
-      if (cluster_.world().is_paused(node)) client.received_at = wall(node);
+      if (cluster_.world().is_paused(node)) {
+        client.paused_since = std::min(client.paused_since, round.at);
+        for (auto& [id, watched] : client.allocs) watched.overdue_since.reset();
+        continue;
+      }
       const core::client::Client* const agent = client_on(node);
       if (agent == nullptr || !agent->has_started()) continue;
       std::erase_if(client.allocs, [&](const auto& entry) {
@@ -82,6 +86,7 @@ class CutOff final : public Rule {
     core::Duration longest_ttl{};
     std::set<core::world::DiskToken> unfinished_writes;  // includes those that failed
     std::map<std::string, Watched> allocs;
+    TrueTime paused_since = TrueTime::never();  // until its next event
   };
   static constexpr core::Duration tolerance = std::chrono::seconds(1);
   // A restarted agent first gives a server 3 s to answer.
@@ -123,6 +128,7 @@ class CutOff final : public Rule {
   void follow_restart(NodeId node, Client& client) const {
     if (std::exchange(client.life, cluster_.world().life(node)) == cluster_.world().life(node)) return;
     client.reported_heartbeat = {};
+    client.paused_since = TrueTime::never();
     client.unfinished_writes.clear();
     for (auto& [id, alloc] : client.allocs) alloc = {alloc.stored_heartbeat, alloc.stored_heartbeat, std::nullopt};
   }
@@ -143,6 +149,22 @@ class CutOff final : public Rule {
     client.longest_ttl = std::max(client.longest_ttl, status.heartbeat_ttl);
     if (std::exchange(client.reported_heartbeat, status.last_heartbeat) != status.last_heartbeat)
       for (auto& [id, alloc] : client.allocs) alloc.heartbeat = client.received_at;
+  }
+
+  Wrong judge_waking(const Handled& step, Client& client) const {
+    constexpr core::Duration heartbeat_grace = std::chrono::seconds(10);
+    if (client.paused_since == TrueTime::never()) return std::nullopt;
+    const core::Duration pause = step.at - std::exchange(client.paused_since, TrueTime::never());
+    for (const auto& [id, watched] : client.allocs) {
+      const core::model::Allocation* const alloc = client_on(step.node)->alloc(id);
+      const auto limit = alloc != nullptr ? limit_of(*alloc) : std::nullopt;
+      if (limit && pause > std::max(*limit, client.longest_ttl + heartbeat_grace) + tolerance &&
+          judged(has_task_to_stop(*alloc) && !is_ending(*alloc)))
+        return fmt::format("{} still runs {} after a suspension of {} s, although its stop_on_client_after is {} s",
+                           cluster_.name(step.node), promises::title_of(*alloc), whole_seconds(pause),
+                           whole_seconds(*limit));
+    }
+    return std::nullopt;
   }
 
   Wrong judge_stop(NodeId node, const Client& client, const core::world::Logged& logged) const {

@@ -1,6 +1,7 @@
 // CUTOFF: a client that has lost its servers stops an allocation when `stop_on_client_after` has elapsed, and not
-// before. The time goes on across restarts of the agent, which may add one heartbeat TTL. DISCONNECT checks the
-// servers' side, and KILL checks how the tasks are stopped.
+// before. The time goes on across restarts of the agent, which may add one heartbeat TTL, and while the agent is
+// suspended: after a long suspension, the stop begins with the agent's first event. DISCONNECT checks the servers'
+// side, and KILL checks how the tasks are stopped.
 #pragma once
 
 #include <memory>

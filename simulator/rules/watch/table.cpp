@@ -172,7 +172,8 @@ constexpr RuleRow cluster_rows[] = {
      "A replacement that reports its images and artifacts as fetched has them before its predecessor is signalled.",
      Scope::region, [](RuleSetup& setup) { return make_early_fetches(*setup.cluster); }},
     {"CUTOFF",
-     "A client without servers stops allocations when `stop_on_client_after` ends, even across agent restarts.",
+     "A client without servers stops allocations when `stop_on_client_after` ends, even across agent restarts and "
+     "suspensions.",
      Scope::region, [](RuleSetup& setup) { return make_cut_off(*setup.cluster, *setup.scenario); }},
     {"VOLUMES", "Tasks start with their volumes and sticky data.", Scope::region,
      rule_from<TaskVolumes, &RuleSetup::cluster, &RuleSetup::coverage>},

@@ -125,6 +125,38 @@ TEST_F(StopOnClientAfter, SparesTasksWhenARestartedAgentReachesTheServers) {
   EXPECT_EQ(rig.running("a1"), 1);
 }
 
+TEST_F(StopOnClientAfter, StopsATaskAtOnceAfterALongSuspension) {
+  model::Job job = *rig.placed("a1").job;
+  job.task_groups[0].shutdown_delay = job.task_groups[0].tasks[0].shutdown_delay = 1min;
+  rig.place("slow", job);
+  rig.run(1s);
+  rig.server_silent_ = true;
+  rig.tell(client::StoodStill{61s});
+  rig.run(1ms);
+  EXPECT_EQ(rig.running("a1") + rig.running("slow"), 0);
+}
+
+TEST_F(StopOnClientAfter, AddsAShorterSuspensionToTheSilence) {
+  rig.server_silent_ = true;
+  rig.tell(client::StoodStill{30s});
+  rig.run(10s);
+  EXPECT_EQ(rig.running("a1"), 1);
+  rig.run(21s);
+  EXPECT_EQ(rig.running("a1"), 0);
+}
+
+TEST_F(StopOnClientAfter, SparesTasksAfterShortPausesAndStepsOfTheWallClock) {
+  model::Job job = *rig.placed("a1").job;
+  job.task_groups[0].disconnect->stop_on_client_after = 1s;
+  rig.place("touchy", job);
+  for (int pause = 0; pause < 30; ++pause) {
+    rig.run(7s);
+    rig.now_.wall = rig.now_.wall + 1h;
+    rig.tell(client::StoodStill{4s});
+  }
+  EXPECT_EQ(rig.running("a1") + rig.running("touchy"), 2);
+}
+
 TEST_F(StopOnClientAfter, FailsBatchWorkThatItCutsShort) {
   model::Job job = Rig::job_of({Rig::task("t")}, "batch");
   job.task_groups[0].disconnect.emplace().stop_on_client_after = 60s;
