@@ -23,7 +23,7 @@ swarm:
     network.loss: [0%, 0%, 5%]
     cluster.config.rejoin_after_leave: [false, true]
     cluster.config.autopilot.cleanup_dead_servers: [true, true, false]
-    cluster.config.autopilot.min_quorum: [3, 4, 4, 5]
+    cluster.config.autopilot.min_quorum: [0, 0, 2, 3, 4, 4, 5]
     cluster.config.autopilot.max_trailing_logs: [1, 250]
     cluster.config.autopilot.last_contact_threshold: [200ms, 2s]
     cluster.config.autopilot.server_stabilization_time: [1s, 10s, 30s]

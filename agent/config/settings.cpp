@@ -313,7 +313,7 @@ constexpr Setting rows[] = {
     {"autopilot.last_contact_threshold",
      "In a new region, how long a healthy server may be silent. At least two Raft heartbeats."},
     {"autopilot.max_trailing_logs", "In a new region, how many log entries a healthy server may lag."},
-    {"autopilot.min_quorum", "In a new region, how many voters to keep when removing dead servers."},
+    {"autopilot.min_quorum", "In a new region, how many voters to keep when removing dead servers. 0 keeps three."},
     {"autopilot.server_stabilization_time",
      "In a new region, how long a server must be healthy before it votes. The third voter does not wait."},
 

@@ -14,8 +14,7 @@ class ForceLeaveTest(support.TestCase):
         alloc, = cluster.servers[0].running("steady")
         process = cluster.servers[0].task_process(alloc)
 
-        # A killed server is failed until an operator says that it will not come back. Whether autopilot has taken it out of
-        # the peers by then is a matter of seconds.
+        # A killed server is failed until an operator says that it will not come back.
         dead = cluster.followers()[0]
         dead.crash()
         leader = cluster.leader()

@@ -161,9 +161,14 @@ Problem server_problem(const TroubledServer& server) {
               .cause = has_failed ? fmt::format("Server \"{}\" does not answer the other servers.", server.name)
                                   : fmt::format("Server \"{}\" does not keep up: {}.", server.name, server.impairment),
               .root_key = "server\n" + server.name};
+  // A peer that gossip does not know is named by its address, and `force-leave` cannot find it.
+  const std::string removal = Address::parse(server.name)
+                                  ? fmt::format("`nomad operator raft remove-peer -peer-address={}`", server.name)
+                                  : "`nomad server force-leave` with its name";
   out.facts.advice =
       has_failed
-          ? "Check its agent and its network. If it is gone for good, run `nomad server force-leave` with its name."
+          ? fmt::format("Check its agent and its network. If it is gone for good, add another server, or run {}.",
+                        removal)
           : "Check its agent, its disk, its limit of open files and its network. It catches up once they work.";
   return out;
 }

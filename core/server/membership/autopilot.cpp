@@ -19,6 +19,7 @@ void Autopilot::look(Now now, const model::AutopilotConfig& config, Sight sight)
   for (ServerHealth& server : servers_) before.emplace(server.facts.id, std::move(server));
   servers_.clear();
   answer_patience_ = sight.answer_patience;
+  has_leaving_voter_ = sight.has_leaving_voter;
   std::sort(sight.servers.begin(), sight.servers.end(), [](const auto& a, const auto& b) { return a.id < b.id; });
   const auto leader = std::find_if(sight.servers.begin(), sight.servers.end(), [](const auto& s) { return s.leader; });
   const Duration patience = std::max(config.last_contact_threshold, sight.least_contact);
@@ -92,7 +93,9 @@ std::optional<raft::ConfigurationChange> Autopilot::removal(const model::Autopil
   const std::size_t all = voters();
   if (dead_voters == 0 || 2 * dead_voters >= all) return std::nullopt;
   const std::size_t remain = all - 1;
-  if (remain < config.min_quorum || answering < quorum_of(remain)) return std::nullopt;
+  // A voter that leaves beside a dead one would take the quorum with it, so then the dead one must go first.
+  const std::uint64_t needed = has_leaving_voter_ ? config.min_quorum : min_voters(config);
+  if (remain < needed || answering < quorum_of(remain)) return std::nullopt;
   for (const ServerHealth& server : servers_)
     if (server.facts.voter && dead(server.facts)) return raft::RemoveServer{server.facts.id};
   return std::nullopt;

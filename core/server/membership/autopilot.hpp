@@ -4,7 +4,7 @@
 //
 // Invariants: a server votes only after it was found healthy at every look of server_stabilization_time. A dead voter
 // goes only while the voters that answer are a quorum of those that stay, fewer than half of all are dead, and
-// min_quorum voters stay.
+// min_quorum voters stay, or three if that is not set.
 #pragma once
 
 #include <map>
@@ -20,6 +20,13 @@ namespace core::server {
 
 inline constexpr Duration autopilot_interval = 2s;        // between two looks
 inline constexpr Duration autopilot_dead_patience = 10s;  // silent for that long, and gossip gave it up: dead
+
+/// How many voters stay although they have failed. Two voters survive no further failure, whereas a third that has
+/// kept its vote restores the tolerance just by returning.
+inline constexpr std::uint64_t default_min_quorum = 3;
+inline std::uint64_t min_voters(const model::AutopilotConfig& config) {
+  return config.min_quorum == 0 ? default_min_quorum : config.min_quorum;
+}
 
 /// What the leader knows of one server of the configuration.
 struct ServerFacts {
@@ -51,6 +58,8 @@ class Autopilot {
     Duration least_contact{};
     /// A voter that answered within it counts as living.
     Duration answer_patience{};
+    /// A voter that still runs is leaving. It cannot be removed while a quorum needs it.
+    bool has_leaving_voter = false;
   };
 
   /// The leader looks. Servers that are not in `sight` are forgotten.
@@ -77,6 +86,7 @@ class Autopilot {
 
   std::vector<ServerHealth> servers_;
   Duration answer_patience_{};
+  bool has_leaving_voter_ = false;
 };
 
 }  // namespace core::server

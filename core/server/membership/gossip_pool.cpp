@@ -24,11 +24,14 @@ bool GossipPool::is_leaving(const ServerMember& member) const {
   return told != nullptr && told->status == gossip::MemberStatus::leaving;
 }
 
-std::optional<std::string> GossipPool::next_reaped() {
-  std::erase_if(reaped_, [&](const std::string& id) {
+std::optional<std::string> GossipPool::next_reaped(bool expired_voters) {
+  std::erase_if(reaped_, [&](const auto& one) {
+    const std::string& id = one.first;
     return !replica_.peers().contains(id) || id == replica_.id() || membership_->find(id) != nullptr;
   });
-  return reaped_.empty() ? std::nullopt : std::optional(*reaped_.begin());
+  for (const auto& [id, has_expired] : reaped_)
+    if (expired_voters || !has_expired || !replica_.peers().is_voter(id)) return id;
+  return std::nullopt;
 }
 
 void GossipPool::on(Turn& turn, const Started&) {
@@ -112,7 +115,7 @@ void GossipPool::take_news(Turn& turn, Membership::News& news) {
     turn.output(KeysDone{{keys.request.value}, std::move(keys.tally), std::move(keys.error)});
   for (Write& write : news.writes) write_file(turn, std::move(write));
   for (const std::string& id : news.reaped_ids)
-    if (replica_.peers().contains(id)) reaped_.insert(id);
+    if (replica_.peers().contains(id)) reaped_[id] = news.expired_ids.contains(id);
   if (news.members_changed) turn.tell(MembersChanged{});
   turn.tell(GossipRan{news.left});
 }

@@ -1,6 +1,7 @@
 // This server as a gossip member. It owns Membership, and connects it to the network, the disk and operators' requests.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -33,7 +34,9 @@ class GossipPool {
   std::optional<Address> leader_address() const;
   bool is_leaving(const ServerMember& member) const;
   /// Returns the ID of a Raft peer that gossip has pruned or reaped, if there is one.
-  std::optional<std::string> next_reaped();
+  std::optional<std::string> next_reaped() { return next_reaped(true); }
+  /// Without `expired_voters`, it skips the voters that were reaped only because they had been failed for days.
+  std::optional<std::string> next_reaped(bool expired_voters);
 
   using Hooks =
       parts::Hooks<parts::Timer, Started, world::DatagramReceived, world::StreamAccepted, world::StreamConnected,
@@ -65,7 +68,7 @@ class GossipPool {
   Calls::Owner calls_;
   const Replica& replica_;
   std::optional<Membership> membership_;
-  std::set<std::string> reaped_;  // IDs of peers that gossip has forgotten
+  std::map<std::string, bool> reaped_;  // IDs of peers that gossip has forgotten, and whether they expired
 };
 
 }  // namespace core::server

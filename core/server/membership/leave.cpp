@@ -53,7 +53,10 @@ std::string Leave::silent_voters(Now now) const {
 void Leave::advance(Turn& turn) {
   if (step_ == Step::none || step_ == Step::done) return;
   if (step_ == Step::waiting_for_quorum) {
-    if (!others_can_decide(turn.now) && turn.now.instant < step_ends_) return;
+    if (!others_can_decide(turn.now) && turn.now.instant < step_ends_) {
+      if (leader_.leadership()) leader_.lead(turn).get<PeerSet>().leader_wants_to_leave();
+      return;
+    }
     enter(Step::handing_over, turn.now.instant + step_timeout);
     leader_.retire();
     if (replica_->is_leader() && replica_.peers().voters() > 1) replica_.run(turn, &Consensus::transfer, std::nullopt);

@@ -251,6 +251,7 @@ void Membership::handle(Now now, const gossip::Event& event, world::Effects& eff
               if (const ServerMember* known = find(server->id); known != nullptr && known->name == server->name) {
                 region_.erase(server->id);
                 news.reaped_ids.push_back(server->id);
+                if (what.member.status == gossip::MemberStatus::failed) news.expired_ids.insert(server->id);
               }
             news.members_changed = true;
           } else if constexpr (std::same_as<T, gossip::JoinFinished>) {

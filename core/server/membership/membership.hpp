@@ -70,6 +70,7 @@ class Membership {
       std::vector<world::DiskOp> ops;
     };
     std::vector<Write> writes;
+    std::set<std::string> expired_ids{};  // those of `reaped_ids` that had failed, and that nobody had told to leave
   };
   /// What a first start has to write down before it begins.
   std::optional<News::Write> first_write() const;

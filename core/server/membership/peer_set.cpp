@@ -52,6 +52,9 @@ void PeerSet::change(Now now, const raft::ConfigurationChange& change, Effects& 
 void PeerSet::settled(raft::ProposalId proposal, const std::string& error, Effects& effects) {
   if (changing_ != proposal) return;
   changing_.reset();
+  // A replacement that has got its vote raises the quorum until the dead voter is removed, so that must not wait.
+  const auto is_failed_voter = [](const ServerHealth& one) { return one.facts.voter && !one.healthy; };
+  if (error.empty() && std::ranges::any_of(autopilot_.servers(), is_failed_voter)) look_at_servers_ = {};
   if (!error.empty())
     log(effects, world::LogLevel::warn, "nomad", "failed to change the raft peers", {{"error", error}});
 }
@@ -95,15 +98,17 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
   for (const auto& [id, member] : pool_->region_servers()) {
     const raft::Server* const peer = peers.find(id);
     const bool present = peer != nullptr;
-    if (trust::is_excluded(leader_.state(), member.name)) {
-      // The server may still be needed, if another has failed since it was told to leave.
+    const auto is_dispensable = [&] {
       const auto answers = [&](const raft::Server& other) {
         return &other != peer && peers.is_voter(other.id) &&
                (other.id == replica_.id() || replica_.hears(now, other.id));
       };
-      const std::size_t others = peers.voters() - (peers.is_voter(id) ? 1 : 0);
-      if (present && id != replica_.id() && std::cmp_greater(2 * std::ranges::count_if(peers.servers, answers), others))
-        return raft::RemoveServer{id};
+      const std::size_t others = peers.voters() - (peers.is_voter(member.id) ? 1 : 0);
+      return std::cmp_greater(2 * std::ranges::count_if(peers.servers, answers), others);
+    };
+    if (trust::is_excluded(leader_.state(), member.name)) {
+      // The server may still be needed, if another has failed since it was told to leave.
+      if (present && id != replica_.id() && is_dispensable()) return raft::RemoveServer{id};
       continue;
     }
     // This server's own address is checked too, because a lone server whose address changed has no peer to correct it.
@@ -126,11 +131,15 @@ std::optional<raft::ConfigurationChange> PeerSet::next_change(Now now, Effects& 
       // A new server is a non-voter until autopilot has seen it healthy for long enough.
       return raft::AddNonvoter{id, member.rpc.text()};
     }
+    // Raft would refuse to remove it, and the attempts would keep autopilot from removing the dead voter first.
+    if (member.gone() && peers.is_voter(id) && replica_.hears(now, id) && !is_dispensable()) continue;
     // A force-left server that does not respond is dead, so remove it without waiting.
     if ((member.gone() || stranger || (leaving && !replica_.hears(now, id))) && present && id != replica_.id())
       return raft::RemoveServer{id};
   }
-  if (const auto reaped = pool_.next_reaped()) return raft::RemoveServer{*reaped};
+  // Gossip also forgets a member that has been failed for three days, which no operator has asked for.
+  const bool can_spare_voter = peers.voters() > std::min(min_voters(leader_.autopilot_config()), default_min_quorum);
+  if (const auto reaped = pool_.next_reaped(can_spare_voter)) return raft::RemoveServer{*reaped};
   return swapped;
 }
 
@@ -158,6 +167,7 @@ Autopilot::Sight PeerSet::sight_of_servers(Now now) const {
   // threshold. So the threshold is at least two intervals.
   sight.least_contact = raft.config().heartbeat_timeout / 5;
   sight.answer_patience = raft.config().election_timeout;
+  sight.has_leaving_voter = leader_is_leaving_;
   for (const raft::Server& peer : raft.configuration().servers) {
     ServerFacts facts{.id = peer.id, .name = {}, .address = peer.address, .version = {}};
     facts.voter = peer.suffrage == raft::Suffrage::voter;
@@ -165,6 +175,8 @@ Autopilot::Sight PeerSet::sight_of_servers(Now now) const {
       facts.name = member->name;
       facts.version = member->build;
       facts.serf = member->status;
+      if (facts.voter && (member->gone() || pool_.is_leaving(*member)) && replica_.hears(now, peer.id))
+        sight.has_leaving_voter = true;
     }
     if (peer.id == replica_.id()) {
       facts.leader = true;

@@ -34,6 +34,8 @@ class PeerSet : public Duty {
   /// Records that an operator removed the peer. It is not re-added immediately, although gossip may still report it
   /// alive.
   void removed_by_hand(Now now, const std::string& id);
+  /// Records that this server waits to leave until the others are a quorum without it.
+  void leader_wants_to_leave() { leader_is_leaving_ = true; }
 
   const Autopilot& autopilot() const { return autopilot_; }
 
@@ -50,6 +52,7 @@ class PeerSet : public Duty {
   std::optional<raft::ProposalId> changing_;
   std::set<std::string> at_taken_address_;          // IDs of servers with a duplicate address
   std::map<std::string, Instant> removed_by_hand_;  // when each removed server may be added again
+  bool leader_is_leaving_ = false;
   Instant begun_at_ = Instant::never();
   Instant reconcile_at_ = Instant::never();
   Instant look_at_servers_ = Instant::never();

@@ -1,5 +1,9 @@
 #include "simulator/rules/cluster/peers.hpp"
 
+#include <algorithm>
+
+#include <fmt/format.h>
+
 #include "simulator/rules/health.hpp"
 
 namespace simulator::checkers {
@@ -8,10 +12,14 @@ namespace {
 using namespace std::chrono_literals;
 using core::gossip::MemberStatus;
 
+std::size_t voters_to_keep(const core::model::AutopilotConfig& config) {
+  return config.min_quorum == 0 ? 3 : config.min_quorum;
+}
+
 class Peers final : public Rule {
  public:
-  Peers(const Cluster& cluster, std::size_t region, const promises::Past& past)
-      : cluster_(cluster), region_(region), past_(past) {}
+  Peers(const Cluster& cluster, std::size_t region, const promises::Past& past, coverage::Coverage* coverage)
+      : cluster_(cluster), region_(region), past_(past), coverage_(coverage) {}
 
   Wrong saw(const Sight& sight) override {
     nodes_[sight.id] = sight.node;
@@ -35,11 +43,20 @@ class Peers final : public Rule {
       if (before.voters() != 2 && sight.at - unfit_at_[id] < config->server_stabilization_time * 9 / 10)
         return sight.name + " promotes a server that has not been in contact for server_stabilization_time";
     }
+    // An operator who lets a voter leave beside a dead one has chosen the smaller cluster.
+    const bool is_shrinking = std::ranges::any_of(peers_.servers, [&](const auto& peer) {
+      const MemberStatus status = status_of(sight.node, peer.id);
+      return peers_.is_voter(peer.id) &&
+             (cluster_.has_left(nodes_[peer.id]) || status == MemberStatus::leaving || status == MemberStatus::left);
+    });
+    const std::size_t needed = is_shrinking ? config->min_quorum : voters_to_keep(*config);
     for (const auto& peer : before.servers)
       if (!peers_.contains(peer.id) && status_of(sight.node, peer.id) == MemberStatus::failed &&
-          judged(!config->cleanup_dead_servers || (before.is_voter(peer.id) && peers_.voters() < config->min_quorum)) &&
+          judged(!config->cleanup_dead_servers || (before.is_voter(peer.id) && peers_.voters() < needed)) &&
           !past_.is_requested("/v1/operator/raft/peer"))
-        return sight.name + " removes a failed server despite cleanup_dead_servers or min_quorum";
+        return fmt::format(
+            "{} removes a failed server and leaves {} voters, against cleanup_dead_servers or min_quorum", sight.name,
+            peers_.voters());
     return std::nullopt;
   }
 
@@ -48,7 +65,8 @@ class Peers final : public Rule {
     const auto leader = cluster_.established_leader(region_);
     const auto config = leader ? cluster_.server(*leader)->state().autopilot() : nullptr;
     if (config == nullptr) return std::nullopt;
-    const bool cleans = config->cleanup_dead_servers && peers_.voters() > std::max<std::size_t>(2, config->min_quorum);
+    const bool cleans =
+        config->cleanup_dead_servers && peers_.voters() > std::max<std::size_t>(2, voters_to_keep(*config));
     int unwell = 0, removable = 0;
     for (const auto& peer : peers_.servers) {
       const NodeId node = nodes_[peer.id];
@@ -59,6 +77,9 @@ class Peers final : public Rule {
       if (round.health.meet(*leader, node) && !cluster_.has_left(node)) continue;
       const MemberStatus status = status_of(*leader, peer.id);
       ++unwell;
+      if (coverage_ != nullptr && status == MemberStatus::failed && peers_.is_voter(peer.id) && peers_.voters() == 3 &&
+          config->cleanup_dead_servers && config->min_quorum == 0 && round.at - up_at_[node] > 1min)
+        coverage_->reached("a failed third voter kept its vote");
       removable +=
           !cluster_.world().is_up(node) && (status == MemberStatus::left || (status == MemberStatus::failed && cleans));
     }
@@ -77,7 +98,8 @@ class Peers final : public Rule {
   const Cluster& cluster_;
   const std::size_t region_;
   const promises::Past& past_;
-  core::raft::Term term_;  // the newest leader's, as are the next two
+  coverage::Coverage* const coverage_;  // may be null
+  core::raft::Term term_;               // the newest leader's, as are the next two
   core::raft::Index index_;
   core::raft::Configuration peers_;
   std::map<std::string, NodeId> nodes_;       // by server ID
@@ -89,7 +111,12 @@ class Peers final : public Rule {
 }  // namespace
 
 std::unique_ptr<Rule> make_peers(const Cluster& cluster, std::size_t region, const promises::Past& past) {
-  return std::make_unique<Peers>(cluster, region, past);
+  return make_peers(cluster, region, past, nullptr);
+}
+
+std::unique_ptr<Rule> make_peers(const Cluster& cluster, std::size_t region, const promises::Past& past,
+                                 coverage::Coverage* coverage) {
+  return std::make_unique<Peers>(cluster, region, past, coverage);
 }
 
 }  // namespace simulator::checkers

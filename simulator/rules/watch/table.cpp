@@ -124,8 +124,9 @@ constexpr RuleRow cluster_rows[] = {
     {"HEAL", "A leader without a majority steps down.", Scope::cluster, rule_from<Reach, &RuleSetup::servers>},
     {"ACK", "Acknowledged entries are the leader's, and are on the follower's disk.", Scope::region,
      rule_from<Matches, &RuleSetup::disks>},
-    {"PEERS", "Servers are promoted and removed as autopilot's settings say.", Scope::region,
-     [](RuleSetup& setup) { return make_peers(*setup.cluster, setup.region, *setup.past); }},
+    {"PEERS", "Servers are promoted and removed as autopilot's settings say, and a failed third voter keeps its vote.",
+     Scope::region,
+     [](RuleSetup& setup) { return make_peers(*setup.cluster, setup.region, *setup.past, setup.coverage); }},
     // Only in `nomad-sim raft`, which sees Raft's messages
     {"VOTE", "Servers vote, campaign and change terms exactly when they should."},
     {"READINDEX", "A read is confirmed by a quorum's replies to later heartbeats."},
@@ -190,7 +191,9 @@ constexpr RuleRow cluster_rows[] = {
     {"CHECKS", "`check_restart` respects `limit`, `grace` and `shutdown_delay`.", Scope::region, make_task_checks},
     {"HEALTHY", "Allocation health follows the checks."},
     {"LISTED", "Consul lists services, with their ports and tags, while they run."},
-    {"DNS", "Clients answer each DNS query once, only for senders that may ask, and with the instances that serve.",
+    {"DNS",
+     "Clients and their standbys answer each DNS query once, only for senders that may ask, and with the instances "
+     "that serve, or else the last known ones.",
      Scope::region, make_dns_answers},
     {"SERVING", "Lists of serving instances follow the hosts in time.", Scope::region,
      rule_from<ServingLists, &RuleSetup::cluster, &RuleSetup::known_serving, &RuleSetup::committed,

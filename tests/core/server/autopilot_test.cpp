@@ -45,7 +45,8 @@ TEST_P(AutopilotScript, DoesWhatTheScriptSays) {
       return "";
     }
     if (command.verb == "forget") {
-      autopilot.forget();
+      if (command.args.empty()) autopilot.forget();
+      for (const std::string& id : command.args) autopilot.forget_server(id);
       return "";
     }
     Autopilot::Sight sight{{}, 200ms, 1s};
@@ -69,6 +70,7 @@ TEST_P(AutopilotScript, DoesWhatTheScriptSays) {
         if (word.starts_with("term:")) facts.last_term = std::stoull(value);
         if (word.starts_with("index:")) facts.last_index = std::stoull(value);
       }
+      if (facts.voter && facts.serf == gossip::MemberStatus::leaving) sight.has_leaving_voter = true;
       sight.servers.push_back(std::move(facts));
     }
     autopilot.look(now, config, std::move(sight));
@@ -134,7 +136,7 @@ RC_GTEST_PROP(AutopilotProperty, CleaningUpNeverCostsTheQuorum, ()) {
       const auto server = std::ranges::find(servers, core::base::get<raft::RemoveServer>(*change).id, &ServerFacts::id);
       RC_ASSERT(!server->leader);
       RC_ASSERT(server->last_contact > Duration(1s));
-      if (server->voter) RC_ASSERT(voters() - 1 >= config.min_quorum);
+      if (server->voter) RC_ASSERT(voters() - 1 >= (config.min_quorum == 0 ? 3 : config.min_quorum));
       servers.erase(server);
     }
     if (had_quorum) RC_ASSERT(2 * answering() > voters());
