@@ -1,6 +1,7 @@
 #include "core/model/serving.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 namespace core::model {
 namespace {
@@ -8,7 +9,7 @@ namespace {
 // A main task that has finished successfully does not count against the others.
 bool main_tasks_run(const Allocation& alloc) {
   const TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
-  if (group == nullptr || alloc.client_status != ClientStatus::running) return false;
+  if (group == nullptr) return false;
   bool any_runs = false;
   for (const Task& task : group->tasks) {
     if (task.lifecycle && !task.lifecycle->hook.empty()) continue;
@@ -41,7 +42,8 @@ Serving serving_of(const Allocation& alloc, const Node* node) {
 Serving serving_if_reachable(const Allocation& alloc) {
   if (alloc.terminal()) return Serving::stopped;
   if (alloc.client_status == ClientStatus::unknown) return Serving::node_unreachable;
-  if (alloc.tasks_stopping || !main_tasks_run(alloc)) return Serving::tasks_not_running;
+  if (alloc.client_status != ClientStatus::running || alloc.tasks_stopping || !main_tasks_run(alloc))
+    return Serving::tasks_not_running;
   Serving out = Serving::serving;
   for (const UnhealthyCheck& check : alloc.unhealthy_checks)
     if (!is_ignored(alloc, check))
@@ -71,12 +73,35 @@ bool fails_steadily(const Allocation& alloc) {
 }
 
 Listing listing_of(const Allocation& alloc, const ServiceInstance& instance) {
-  if (alloc.terminal() || alloc.tasks_stopping || !main_tasks_run(alloc)) return Listing::unlisted;
+  return alloc.serves() ? reported_listing_of(alloc, instance) : Listing::unlisted;
+}
+
+Listing reported_listing_of(const Allocation& alloc, const ServiceInstance& instance) {
+  if (alloc.tasks_stopping || !main_tasks_run(alloc)) return Listing::unlisted;
   Listing out = Listing::listed;
   for (const UnhealthyCheck& check : alloc.unhealthy_checks)
     if (check.service_id.empty() ? check.service == instance.name : check.service_id == instance.id)
       out = std::max(out, check.flapping ? Listing::last_resort : Listing::unlisted);
   return out;
+}
+
+// An instance has only the interpolated name and port label, at the end of its ID. The most similar service decides.
+bool is_only_serving(const Allocation& alloc, const ServiceInstance& instance) {
+  const TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
+  if (group == nullptr) return false;
+  std::tuple<bool, std::size_t, bool> best{false, 0, false};  // same ID, similarity, and the result
+  const auto search = [&](const std::vector<Service>& services, std::string_view workload) {
+    for (const Service& service : services) {
+      const std::size_t score = service.provider == "nomad" ? similarity(service.name, instance.name) : 0;
+      if (score == 0) continue;
+      const bool has_id =
+          instance.id.ends_with('-' + std::string(workload) + '-' + instance.name + '-' + service.port_label);
+      best = std::max(best, {has_id, score, service.only_serving});
+    }
+  };
+  search(group->services, "group-" + group->name);
+  for (const Task& task : group->tasks) search(task.services, task.name);
+  return std::get<2>(best);
 }
 
 }  // namespace core::model

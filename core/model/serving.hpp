@@ -29,5 +29,13 @@ bool fails_steadily(const Allocation& alloc);
 /// Whether discovery names an instance of a service, if its node is reachable.
 enum class Listing { listed, last_resort, unlisted };
 Listing listing_of(const Allocation& alloc, const ServiceInstance& instance);
+/// Like listing_of(), but by the client's last report alone, whatever the servers have made of the allocation since.
+Listing reported_listing_of(const Allocation& alloc, const ServiceInstance& instance);
+/// Whether the instance's service has `only_serving`.
+bool is_only_serving(const Allocation& alloc, const ServiceInstance& instance);
+
+inline bool is_lost_or_unknown(const Allocation& alloc) {
+  return alloc.client_status == ClientStatus::lost || alloc.client_status == ClientStatus::unknown;
+}
 
 }  // namespace core::model

@@ -119,7 +119,7 @@ Apply::Error Apply::on(const UpdateDesiredTransition& command) {
 Apply::Error Apply::on(const DeleteServiceRegistration& command) {
   constexpr const char* missing = "service registration not found";
   const auto* const row = tables_.allocs().find(command.alloc_id);
-  if (row == nullptr || !row->value->lists_services()) return missing;
+  if (row == nullptr || !(row->value->lists_services() || model::is_lost_or_unknown(*row->value))) return missing;
   model::Allocation alloc = *row->value;
   const auto instance = std::ranges::find(alloc.services, command.id, &model::ServiceInstance::id);
   if (instance == alloc.services.end() || instance->deleted) return missing;
@@ -192,12 +192,16 @@ void Apply::note_reachability(const std::string& node_id, const model::Node* aft
   const auto* const row = tables_.rows<Nodes>().find(node_id);
   const model::Node* const before = row != nullptr ? row->value.get() : nullptr;
   const auto reach = [](const model::Node* node) {
-    return std::pair(model::is_reachable(node), node != nullptr && model::is_unresponsive(*node));
+    const model::Presence presence = node != nullptr ? model::presence_of(*node) : model::Presence::present;
+    return std::tuple(model::is_reachable(node), presence == model::Presence::unresponsive,
+                      presence == model::Presence::shut_down);
   };
   if (reach(before) == reach(after)) return;
   for_each_prefixed(tables_.allocs_by_node(), pair_key(node_id, ""), [&](const Ref<model::Allocation>& alloc) {
-    for (const model::ServiceInstance& service : alloc->services)
+    for (const model::ServiceInstance& service : alloc->services) {
       touch(watch::serving(alloc->namespace_, service.name));
+      if (model::is_only_serving(*alloc, service)) touch(watch::service(alloc->namespace_, service.name));
+    }
     note_serving({alloc, model::serving_of(*alloc, before), model::serving_of(*alloc, after)});
     return true;
   });

@@ -75,6 +75,12 @@ void State::allocs_with_services(std::string_view namespace_, const Visit<model:
   for_each_prefixed(tables_.allocs_by_service(), namespace_ == "*" ? "" : pair_key(namespace_, ""), visit);
 }
 
+void State::unreachable_allocs_of_service(std::string_view namespace_, std::string_view name,
+                                          const Visit<model::Allocation>& visit) const {
+  const std::string key = name.empty() ? std::string(namespace_) : service_key(namespace_, name);
+  for_each_prefixed(tables_.unreachable_allocs_by_service(), key == "*" ? "" : pair_key(key, ""), visit);
+}
+
 std::uint64_t State::serving_if_reachable(std::string_view namespace_, std::string_view job_id,
                                           std::string_view group) const {
   const std::uint64_t* const count = tables_.serving_by_group().find(pair_key(job_key(namespace_, job_id), group));

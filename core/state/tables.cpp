@@ -334,15 +334,17 @@ void Tables::unindex(const model::Allocation& alloc) {
 }
 
 void Tables::index_services(const Ref<model::Allocation>& alloc) {
-  if (!alloc->lists_services()) return;
+  if (!alloc->lists_services() && !model::is_lost_or_unknown(*alloc)) return;
+  auto& by_service = alloc->lists_services() ? allocs_by_service_ : unreachable_allocs_by_service_;
   for (const model::ServiceInstance& service : alloc->services)
-    allocs_by_service_.insert_or_assign(pair_key(service_key(alloc->namespace_, service.name), alloc->id), alloc);
+    by_service.insert_or_assign(pair_key(service_key(alloc->namespace_, service.name), alloc->id), alloc);
 }
 
 void Tables::unindex_services(const model::Allocation& alloc) {
-  if (!alloc.lists_services()) return;
+  if (!alloc.lists_services() && !model::is_lost_or_unknown(alloc)) return;
+  auto& by_service = alloc.lists_services() ? allocs_by_service_ : unreachable_allocs_by_service_;
   for (const model::ServiceInstance& service : alloc.services)
-    allocs_by_service_.erase(pair_key(service_key(alloc.namespace_, service.name), alloc.id));
+    by_service.erase(pair_key(service_key(alloc.namespace_, service.name), alloc.id));
 }
 
 void Tables::count(const model::Evaluation& eval, Direction direction) {
@@ -415,7 +417,7 @@ void Tables::keep_only_the_hash() {
   plain_ = {};
   allocs_ = {};
   allocs_by_node_ = ended_allocs_by_node_ = allocs_by_job_ = allocs_by_eval_ = {};
-  allocs_by_service_ = {};
+  allocs_by_service_ = unreachable_allocs_by_service_ = {};
   evals_by_job_ = {};
   deployments_by_job_ = {};
   job_use_ = {};

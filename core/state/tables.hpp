@@ -106,6 +106,8 @@ class Tables {
   const AllocIndex& allocs_by_eval() const { return allocs_by_eval_; }
   /// Of those that serve, by namespace and name of each service: pair_key(service_key, id).
   const Index<model::Allocation>& allocs_by_service() const { return allocs_by_service_; }
+  /// The same for allocations that are lost or unknown.
+  const Index<model::Allocation>& unreachable_allocs_by_service() const { return unreachable_allocs_by_service_; }
   const Index<model::Evaluation>& evals_by_job() const { return evals_by_job_; }
   const Index<model::Deployment>& deployments_by_job() const { return deployments_by_job_; }
   /// By their secret IDs.
@@ -231,6 +233,7 @@ class Tables {
   AllocIndex allocs_by_job_;
   AllocIndex allocs_by_eval_;
   Index<model::Allocation> allocs_by_service_;
+  Index<model::Allocation> unreachable_allocs_by_service_;
   Index<model::Evaluation> evals_by_job_;
   Index<model::Deployment> deployments_by_job_;
   Index<model::AclToken> tokens_by_secret_;

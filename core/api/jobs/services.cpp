@@ -14,6 +14,7 @@
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
+#include "core/api/jobs/last_known.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/describe/hash.hpp"
@@ -30,39 +31,75 @@ using state::Table;
 
 json::array texts(const auto& values) { return json::array(values.begin(), values.end()); }
 
-json::value registration(const Call& call, const model::Allocation& alloc, const model::ServiceInstance& instance) {
-  const auto node = call.state().node(alloc.node_id);
-  return service_json(alloc, instance, node == nullptr ? "" : node->datacenter);
-}
-
 using VisitAlloc = state::State::Visit<model::Allocation>;
 /// Visits the allocations that a route lists.
 using AllocWalk = base::FunctionRef<void(const VisitAlloc&)>;
 
+// An instance is listed only if its service or one of its tags has no instance of a lower value.
+enum class Fallback {
+  none,
+  in_doubt,    // its check flaps or its node does not respond, but it may well serve
+  last_known,  // see last_known.hpp
+};
+
 struct CatalogEntry {
   state::Ref<model::Allocation> alloc;
   const model::ServiceInstance* instance = nullptr;
-  bool is_in_doubt = false;  // its check flaps or its agent does not respond, but it may well serve
+  Fallback fallback = Fallback::none;
 };
 using CatalogEntries = std::vector<CatalogEntry>;
 using MakeAnswer = base::FunctionRef<Answer(const CatalogEntries&)>;
 
-// An instance in doubt is better than none, so it stays if its service or one of its tags would have no other.
-void drop_doubtful(CatalogEntries& entries) {
-  if (std::ranges::none_of(entries, &CatalogEntry::is_in_doubt)) return;
+// DNS asks for this together with `serving`.
+bool wants_last_known(const Call& call) { return call.query.flag("last_known"); }
+
+json::value registration(const Call& call, const CatalogEntry& entry) {
+  const auto node = call.state().node(entry.alloc->node_id);
+  json::value out = service_json(*entry.alloc, *entry.instance, node == nullptr ? "" : node->datacenter);
+  // It may be listed for one of its tags alone, and then DNS leaves it out of other answers.
+  if (entry.fallback != Fallback::none && wants_last_known(call))
+    out.as_object()["Fallback"] = static_cast<int>(entry.fallback);
+  return out;
+}
+
+void drop_needless_fallbacks(CatalogEntries& entries) {
+  if (std::ranges::all_of(entries, [](const CatalogEntry& one) { return one.fallback == Fallback::none; })) return;
   using Offer = std::array<std::string_view, 3>;  // namespace, service and tag
   const auto offers_of = [](const CatalogEntry& one) {
-    std::set<Offer> out{Offer{one.alloc->namespace_, one.instance->name, ""}};
-    for (const std::string& tag : one.instance->tags) out.insert({one.alloc->namespace_, one.instance->name, tag});
+    std::vector<Offer> out{Offer{one.alloc->namespace_, one.instance->name, ""}};
+    for (const std::string& tag : one.instance->tags) out.push_back({one.alloc->namespace_, one.instance->name, tag});
     return out;
   };
-  std::set<Offer> elsewhere;
+  std::map<Offer, Fallback> best;
   for (const CatalogEntry& one : entries)
-    if (!one.is_in_doubt) elsewhere.merge(offers_of(one));
+    for (const Offer& offer : offers_of(one)) {
+      Fallback& known = best.try_emplace(offer, one.fallback).first->second;
+      known = std::min(known, one.fallback);
+    }
   std::erase_if(entries, [&](const CatalogEntry& one) {
-    return one.is_in_doubt &&
-           std::ranges::all_of(offers_of(one), [&](const Offer& offer) { return elsewhere.contains(offer); });
+    return std::ranges::all_of(offers_of(one), [&](const Offer& offer) { return best.at(offer) < one.fallback; });
   });
+}
+
+// These two return nullopt for an instance that is not listed. `node` is null if it has been purged.
+std::optional<Fallback> in_serving_list(const Call& call, const model::Allocation& alloc,
+                                        const model::ServiceInstance& instance, const model::Node* node) {
+  if (!alloc.lists_services() || !model::is_reachable(node)) {
+    const bool stays = wants_last_known(call) && is_last_known(call.state(), alloc, instance);
+    return stays ? std::optional(Fallback::last_known) : std::nullopt;
+  }
+  const model::Listing listing = model::listing_of(alloc, instance);
+  const model::Presence presence = model::presence_of(*node);
+  if (listing == model::Listing::unlisted || presence == model::Presence::shut_down) return std::nullopt;
+  const bool is_in_doubt = listing == model::Listing::last_resort || presence == model::Presence::unresponsive;
+  return is_in_doubt ? Fallback::in_doubt : Fallback::none;
+}
+
+// For `only_serving`. The client has applied the checks, but only the servers can tell that a node is silent.
+std::optional<Fallback> in_plain_list(const model::ServiceInstance& instance, const model::Node* node) {
+  if (node != nullptr && model::presence_of(*node) == model::Presence::shut_down) return std::nullopt;
+  const bool is_in_doubt = instance.last_resort || !model::is_reachable(node) || model::is_unresponsive(*node);
+  return is_in_doubt ? Fallback::in_doubt : Fallback::none;
 }
 
 // Serves a blocking query for the services of the allocations in `all`. `make` gets those that the request asks for.
@@ -72,31 +109,31 @@ Outcome read_services(const Call& call, state::Touched listed, state::Touched se
   if (!only_serving)
     return failure(400, fmt::format(R"(Failed to parse value of "serving" ("{}") as a bool)", only_serving.error()));
   const state::State& state = call.state();
+  // The index never decreases: an allocation that leaves the catalog raises the index of the services.
   std::uint64_t index = state.table_index(Table::services);
   CatalogEntries found;
-  const auto add = [&](const state::Ref<model::Allocation>& alloc) {
-    if (!alloc->lists_services() || alloc->services.empty()) return true;
-    const auto node = *only_serving ? state.node(alloc->node_id) : nullptr;
+  all([&](const state::Ref<model::Allocation>& alloc) {
+    if (!alloc->lists_services() && !(*only_serving && model::is_lost_or_unknown(*alloc))) return true;
     for (const model::ServiceInstance& instance : alloc->services) {
       if (instance.deleted || (!name.empty() && instance.name != name)) continue;
-      if (!*only_serving)
-        found.push_back({alloc, &instance, instance.last_resort});
-      else if (const auto listing = model::listing_of(*alloc, instance);
-               listing != model::Listing::unlisted && model::is_reachable(node.get()))
-        found.push_back({alloc, &instance, listing == model::Listing::last_resort || model::is_unresponsive(*node)});
+      std::optional<Fallback> fallback = instance.last_resort ? Fallback::in_doubt : Fallback::none;
+      if (*only_serving || model::is_only_serving(*alloc, instance)) {
+        const auto node = state.node(alloc->node_id);
+        fallback =
+            *only_serving ? in_serving_list(call, *alloc, instance, node.get()) : in_plain_list(instance, node.get());
+        if (alloc->lists_services())
+          index = std::max({index, *only_serving ? alloc->modify_index : 0,
+                            node ? node->modify_index : state.table_index(Table::nodes)});
+      }
+      if (fallback) found.push_back({alloc, &instance, *fallback});
     }
-    if (!*only_serving) return true;
-    // The index never decreases: an allocation that leaves the catalog raises the index of the services.
-    index = std::max({index, alloc->modify_index, node ? node->modify_index : state.table_index(Table::nodes)});
-    return spend_on_row(call.budget);
-  };
+    return !*only_serving || alloc->services.empty() || spend_on_row(call.budget);
+  });
   const auto answer = [&] {
-    if (!*only_serving) all(add);
-    drop_doubtful(found);
+    drop_needless_fallbacks(found);
     return make(found);
   };
   if (!*only_serving) return read(call, index, {std::move(listed)}, answer);
-  all(add);
   if (call.budget.is_used_up()) return over_budget(call.budget);
   return read(call, index, {std::move(listed), std::move(serving)}, answer);
 }
@@ -107,8 +144,7 @@ Outcome read_any_services(const Call& call, AllocWalk all, MakeAnswer make) {
 
 Answer page_of_instances(const Call& call, const CatalogEntries& entries, Page& page) {
   for (const CatalogEntry& one : entries)
-    page.add(*one.alloc, one.instance->id, one.alloc->create_index,
-             [&] { return registration(call, *one.alloc, *one.instance); });
+    page.add(*one.alloc, one.instance->id, one.alloc->create_index, [&] { return registration(call, one); });
   return page.answer(call);
 }
 
@@ -134,7 +170,7 @@ json::array chosen(const Call& call, const CatalogEntries& entries, const Choice
     describe::Hasher hasher;
     hasher.add(std::string_view(choice.key));
     hasher.add(std::string_view(one.instance->id));
-    ranked.emplace(std::pair(hasher.value(), one.instance->id), registration(call, *one.alloc, *one.instance));
+    ranked.emplace(std::pair(hasher.value(), one.instance->id), registration(call, one));
   }
   json::array out;
   for (auto& [rank, one] : ranked)
@@ -147,10 +183,13 @@ json::array chosen(const Call& call, const CatalogEntries& entries, const Choice
 Outcome services_list(Call& call) {
   const std::string namespace_ = call.namespace_();
   const std::string prefix_of_name = call.query.get("prefix");
-  const auto offering = [&](const VisitAlloc& visit) { call.state().allocs_with_services(namespace_, visit); };
+  const auto offering = [&](const VisitAlloc& visit) {
+    call.state().allocs_with_services(namespace_, visit);
+    if (wants_last_known(call)) call.state().unreachable_allocs_of_service(namespace_, "", visit);
+  };
   return read_any_services(call, offering, [&](const CatalogEntries& entries) {
     std::map<std::string, std::map<std::string, std::set<std::string>>> tags;  // keyed by namespace, then service name
-    for (const auto& [alloc, instance, is_in_doubt] : entries)
+    for (const auto& [alloc, instance, fallback] : entries)
       if (call.is_listed(alloc->namespace_) && instance->name.starts_with(prefix_of_name))
         tags[alloc->namespace_][instance->name].insert(instance->tags.begin(), instance->tags.end());
     json::array out;
@@ -173,7 +212,10 @@ Outcome service_read(Call& call) {
       return failure(400, "failed to choose services: parameter for choose must be in form '<number>|<key>'");
   }
   const std::string namespace_ = call.namespace_();
-  const auto all = [&](const VisitAlloc& visit) { call.state().allocs_of_service(namespace_, call.id, visit); };
+  const auto all = [&](const VisitAlloc& visit) {
+    call.state().allocs_of_service(namespace_, call.id, visit);
+    if (wants_last_known(call)) call.state().unreachable_allocs_of_service(namespace_, call.id, visit);
+  };
   const auto make = [&](const CatalogEntries& entries) {
     if (choice) return json_answer(call, chosen(call, entries, *choice));
     return page_of_instances(call, entries, *page);
@@ -188,12 +230,15 @@ Outcome service_delete(Call& call) {
   // As in Nomad, the ID alone decides.
   state::DeleteServiceRegistration command{.alloc_id = "", .id = call.id.substr(slash + 1), .time = call.now.wall};
   const auto is_meant = [&](const model::ServiceInstance& one) { return one.id == command.id && !one.deleted; };
-  call.state().allocs_with_services(call.namespace_(), [&](const auto& alloc) {
-    if (alloc->namespace_ == call.namespace_() && alloc->lists_services() &&
-        std::ranges::any_of(alloc->services, is_meant))
+  const auto search = [&](const state::Ref<model::Allocation>& alloc) {
+    const auto instance = std::ranges::find_if(alloc->services, is_meant);
+    if (alloc->namespace_ == call.namespace_() && instance != alloc->services.end() &&
+        (alloc->lists_services() || is_last_known(call.state(), *alloc, *instance)))
       command.alloc_id = alloc->id;
     return command.alloc_id.empty();
-  });
+  };
+  call.state().allocs_with_services(call.namespace_(), search);
+  call.state().unreachable_allocs_of_service(call.namespace_(), "", search);
   if (command.alloc_id.empty()) return failure(404, "service registration not found");
   return Write{.command = std::move(command), .answer = done(), .again_when_refused = true};
 }

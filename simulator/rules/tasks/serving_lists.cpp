@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ranges>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -137,6 +138,25 @@ bool ServingLists::is_unchanged(const List& list, const core::model::Allocation&
          list.asked_in->node(alloc.node_id) == committed_.node(alloc.node_id);
 }
 
+// Whether `text` names an instance on a responsive node that offers all that `alloc` does.
+bool ServingLists::is_covered(const List& list, const core::model::Allocation& alloc, const std::string& text) const {
+  const auto tags_of = [&](const core::model::Allocation& one) {
+    std::set<std::string> out;
+    for (const core::model::ServiceInstance& instance : one.services)
+      if (instance.name == list.service) out.insert(instance.tags.begin(), instance.tags.end());
+    return out;
+  };
+  bool out = false;
+  committed_.allocs_of_job(alloc.namespace_, alloc.job_id, [&](const promises::Alloc& other) {
+    out = text.contains(other->id) && is_unchanged(list, *other) &&
+          promises::is_reported_listed(committed_, *other, list.service) == true &&
+          !core::model::is_unresponsive(*committed_.node(other->node_id)) &&
+          std::ranges::includes(tags_of(*other), tags_of(alloc));
+    return !out;
+  });
+  return out;
+}
+
 Rule::Wrong ServingLists::judge_instance(const List& list, const core::model::Allocation& alloc,
                                          const std::string& text, core::Duration margin) {
   const bool is_named = text.contains(alloc.id);
@@ -147,8 +167,14 @@ Rule::Wrong ServingLists::judge_instance(const List& list, const core::model::Al
   };
   const auto is_listed = promises::is_reported_listed(committed_, alloc, list.service);
   const auto node = committed_.node(alloc.node_id);
-  const bool is_avoided =
-      !is_named && text.contains("AllocID") && node != nullptr && core::model::is_unresponsive(*node);
+  const auto presence = node != nullptr ? core::model::presence_of(*node) : core::model::Presence::present;
+  if (is_named && is_unchanged(list, alloc) && presence == core::model::Presence::shut_down)
+    return about("has announced its shutdown");
+  if (is_named && is_unchanged(list, alloc) && presence == core::model::Presence::unresponsive &&
+      judged(is_covered(list, alloc, text)))
+    return about("does not respond, although another instance serves");
+  const bool is_avoided = !is_named && (presence == core::model::Presence::shut_down ||
+                                        (presence == core::model::Presence::unresponsive && text.contains("AllocID")));
   if (list.is_filtered && is_unchanged(list, alloc) && !is_avoided &&
       is_named != is_listed.value_or(is_named || !text.contains("AllocID")))
     return about(is_named ? "the servers know not to serve" : "the servers know to serve");

@@ -2,7 +2,8 @@
 // servers must know (known_serving.hpp). These lists are judged:
 //
 // - Answers to /v1/service/NAME with `serving`, and without it for instances with `only_serving`. Even during faults,
-//   the former must agree with every row that did not change while the request was open.
+//   the former must agree with every row that did not change while the request was open. Both must leave out a
+//   machine that has shut down, and an unresponsive one if another instance serves.
 // - The files of templates that print the `.AllocID` of one `nomadService "NAME|serving"`, with `change_mode = "noop"`
 //   and a `wait` of at most a second.
 #pragma once
@@ -46,6 +47,7 @@ class ServingLists final : public Rule {
   Wrong judge_instance(const List& list, const core::model::Allocation& alloc, const std::string& text,
                        core::Duration margin);
   bool is_unchanged(const List& list, const core::model::Allocation& alloc) const;
+  bool is_covered(const List& list, const core::model::Allocation& alloc, const std::string& text) const;
 
   const Cluster& cluster_;
   const KnownServing& known_;

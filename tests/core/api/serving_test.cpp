@@ -4,6 +4,7 @@
 #include "core/agent/requests/blocking.hpp"
 #include "core/api/agent/events.hpp"
 #include "core/api/agent/metrics.hpp"
+#include "core/model/stop_reason.hpp"
 #include "core/model/unresponsive.hpp"
 #include "tests/core/api/fixture.hpp"
 
@@ -98,6 +99,126 @@ TEST_F(ServingApi, AnUnresponsiveNodeIsLeftOutOnlyWhereOthersServe) {
   apply(responds(false));
   apply(check_fails(2));
   EXPECT_EQ(ids(serving), "01");
+}
+
+// The first allocation is alone on `view.own_node`, and the job's service has `only_serving`.
+class ServingApiOnTwoNodes : public ServingApi {
+ protected:
+  void SetUp() override {
+    ServingApi::SetUp();
+    model::Node other = *view.own_node;
+    other.id = allocs[1].node_id = allocs[2].node_id = "22222222-aaaa-bbbb-cccc-000000000000";
+    ASSERT_EQ(apply(state::RegisterNode{other, {}, now.wall}).error, "");
+    run_job(3);
+    plan();
+  }
+  void run_job(int count) {
+    ASSERT_EQ(write("PUT", "/v1/jobs",
+                    R"({"Job": {"ID": "app", "TaskGroups": [{"Name": "g", "Count": )" + std::to_string(count) + R"(,
+        "Services": [{"Name": "api", "Provider": "nomad", "OnlyServing": true}],
+        "Tasks": [{"Name": "t", "Driver": "raw_exec", "Config": {"command": "/bin/true"}}]}]}})")
+                  .status,
+              200);
+  }
+  state::Command event(model::NodeEvent what, model::NodeStatus status = model::NodeStatus::ready) const {
+    return state::UpdateNodeStatus{view.own_node->id, status, std::move(what), {}, now.wall};
+  }
+  void report(const model::Allocation& alloc) { apply(state::UpdateAllocsFromClient{{alloc}, {}, now.wall}); }
+  void others_fail() {
+    for (model::Allocation other : {allocs[1], allocs[2]}) {
+      other.services.clear();
+      report(other);
+    }
+  }
+  /// The first allocation's node goes down, and a plan marks it lost.
+  void lose(std::vector<model::Allocation> placements = {}) {
+    apply(node_becomes(model::NodeStatus::down));
+    const model::AllocStop stop{.alloc_id = allocs[0].id,
+                                .desired_description = std::string(model::description_of(model::StopReason::node_lost)),
+                                .client_status = model::ClientStatus::lost};
+    state::ApplyPlanResult result{.job = view.held.job("default", "app"), .placements = std::move(placements)};
+    result.stops = {stop};
+    ASSERT_EQ(apply(result).error, "");
+  }
+
+  const std::string plain = "/v1/service/api?serving=false";
+  const std::string serving = "/v1/service/api?serving=true";
+  const std::string for_dns = serving + "&last_known=true";
+};
+
+TEST_F(ServingApiOnTwoNodes, OnlyServingAvoidsAnUnresponsiveNodeUnlessItIsTheLast) {
+  EXPECT_TRUE(ends_wait(plain, event(model::responsiveness_event(false, now.wall))));
+  EXPECT_EQ(ids(plain), "12");
+  EXPECT_TRUE(ends_wait(plain, event(model::responsiveness_event(true, now.wall))));
+  EXPECT_EQ(ids(plain), "012");
+  apply(event(model::responsiveness_event(false, now.wall)));
+  apply(node_becomes(model::NodeStatus::down));
+  EXPECT_EQ(ids(plain), "12") << "it must not return until the scheduler has run";
+  others_fail();
+  EXPECT_EQ(ids(plain), "0");
+}
+
+TEST_F(ServingApiOnTwoNodes, AStoppedAgentStaysListedAndAMachineThatShutsDownDoesNot) {
+  apply(event(model::stop_event({1, now.wall, 5min})));
+  for (const std::string& list : {plain, serving, for_dns}) EXPECT_EQ(ids(list), "012") << list;
+  others_fail();
+  EXPECT_TRUE(ends_wait(plain, event(model::stop_event({1, now.wall, {}}))));
+  for (const std::string& list : {plain, serving, for_dns}) EXPECT_EQ(ids(list), "") << list;
+  apply(event(model::missed_heartbeat_event(*view.held.node(view.own_node->id), now.wall), model::NodeStatus::down));
+  lose();
+  EXPECT_EQ(ids(for_dns), "");
+}
+
+TEST_F(ServingApiOnTwoNodes, TheLastKnownInstanceStaysUntilItsReplacementHasServed) {
+  model::Allocation next = allocs[1];
+  next.id.back() = '3';
+  next.previous_allocation = allocs[0].id;
+  next.client_status = model::ClientStatus::pending;
+  next.task_states.clear();
+  next.services.clear();
+  lose({next});
+  EXPECT_EQ(ids(for_dns), "12");
+  others_fail();
+  EXPECT_EQ(ids(serving), "");
+  EXPECT_EQ(ids(for_dns), "0");
+  EXPECT_EQ(read(for_dns).at(0).at("Fallback"), 2);
+  EXPECT_TRUE(get("/v1/services?serving=true&last_known=true").body.contains("api"));
+  next.client_status = model::ClientStatus::running;
+  next.task_states = allocs[1].task_states;
+  next.services = {{"3", "api", {}, "10.0.0.2", 80}};
+  next.unhealthy_checks = {{"api", "alive", true}};
+  report(next);
+  EXPECT_EQ(ids(for_dns), "0") << "its check has not passed yet";
+  next.unhealthy_checks.clear();
+  EXPECT_TRUE(ends_wait(for_dns, state::UpdateAllocsFromClient{{next}, {}, now.wall}));
+  EXPECT_EQ(ids(for_dns), "3");
+  next.unhealthy_checks = {{"api", "alive", false}};
+  report(next);
+  EXPECT_EQ(ids(for_dns), "") << "callers must not go back to the old one";
+  next.unhealthy_checks = {{"api", "alive", true}};
+  next.task_states["t"].restarts = 1;
+  report(next);
+  EXPECT_EQ(ids(for_dns), "");
+}
+
+TEST_F(ServingApiOnTwoNodes, TheLastKnownInstanceEndsWithItsRegistration) {
+  others_fail();
+  apply(node_becomes(model::NodeStatus::down));
+  EXPECT_EQ(ids(for_dns), "0") << "before the scheduler has run";
+  lose();
+  EXPECT_EQ(write("DELETE", "/v1/service/api/0", "").status, 200);
+  EXPECT_EQ(ids(for_dns), "");
+}
+
+TEST_F(ServingApiOnTwoNodes, TheLastKnownInstanceEndsWhenItsNodeReturnsOrItsJobChanges) {
+  others_fail();
+  lose();
+  apply(node_becomes(model::NodeStatus::ready));
+  EXPECT_EQ(ids(for_dns), "");
+  apply(node_becomes(model::NodeStatus::down));
+  EXPECT_EQ(ids(for_dns), "0");
+  run_job(0);
+  EXPECT_EQ(ids(for_dns), "");
 }
 
 TEST_F(ServingApi, OnlyQueriesThatAskForServingWake) {

@@ -1,0 +1,64 @@
+#include "core/api/jobs/last_known.hpp"
+
+#include <algorithm>
+
+#include "core/model/serving.hpp"
+#include "core/model/stop_reason.hpp"
+#include "core/model/unresponsive.hpp"
+
+namespace core::api {
+namespace {
+
+// Limits the work of a read. A replacement that has failed this often counts as having served.
+constexpr int max_unserved_replacements = 32;
+
+// Callers must not be sent back to the old instance when its replacement fails later. Only the first run of the tasks
+// shows that a check has never passed, so any later run counts as having served.
+bool may_have_served(const model::Allocation& alloc, const std::string& service) {
+  const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
+  if (group == nullptr) return true;
+  bool is_first_run = true;
+  for (const model::Task& task : group->tasks) {
+    const auto found = alloc.task_states.find(task.name);
+    const bool has_started = found != alloc.task_states.end() && found->second.started_at != WallTime{};
+    if (has_started && found->second.restarts > 0) is_first_run = false;
+    if (task.lifecycle && !task.lifecycle->hook.empty()) continue;
+    if (!has_started) return false;
+    if (found->second.state != model::TaskRunState::running) is_first_run = false;
+  }
+  return !is_first_run || std::ranges::none_of(alloc.unhealthy_checks, [&](const model::UnhealthyCheck& check) {
+    return check.pending && check.service == service;
+  });
+}
+
+// Returns the newest allocation in the place of `alloc`, or null if one of its replacements may have served.
+const model::Allocation* last_unserved(const state::State& state, const model::Allocation& alloc,
+                                       const std::string& service) {
+  const model::Allocation* last = &alloc;
+  for (int count = 0; !last->next_allocation.empty(); ++count) {
+    const auto next = state.alloc(last->next_allocation);
+    // An allocation that has reconnected and been kept still names the replacement that it had.
+    if (!last->terminal() && (next == nullptr || model::stop_reason(*next) == model::StopReason::reconnect)) break;
+    if (next == nullptr || count == max_unserved_replacements || may_have_served(*next, service)) return nullptr;
+    last = next.get();
+  }
+  return last;
+}
+
+}  // namespace
+
+bool is_last_known(const state::State& state, const model::Allocation& alloc, const model::ServiceInstance& instance) {
+  if (instance.deleted || model::reported_listing_of(alloc, instance) == model::Listing::unlisted) return false;
+  const auto node = state.node(alloc.node_id);
+  if (node == nullptr || model::presence_of(*node) == model::Presence::shut_down) return false;
+  if (alloc.terminal() && model::is_reachable(node.get())) return false;  // its client has returned, and stops it
+  const auto job = state.job(alloc.namespace_, alloc.job_id);
+  if (job == nullptr || job->stop || job->create_index != alloc.job->create_index) return false;
+  const model::Allocation* const last = last_unserved(state, alloc, instance.name);
+  if (last == nullptr) return false;
+  // Without a replacement, a stopped allocation is wanted only if its node was the reason, and not a change of its job.
+  return !last->server_terminal() ||
+         (model::stop_reason(*last) == model::StopReason::node_lost && last->job->version == job->version);
+}
+
+}  // namespace core::api

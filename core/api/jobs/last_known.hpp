@@ -1,0 +1,15 @@
+// The instances that DNS names although the servers cannot reach them. A node that is down may only be cut off from the
+// servers, so its instance is a better answer than "no such name".
+//
+// This is derived from the state alone, so a new leader, a restored snapshot and a restarted client all agree.
+#pragma once
+
+#include "core/state/state.hpp"
+
+namespace core::api {
+
+/// Whether the instance served when its node last reported, may still run, is still wanted, and has not been replaced.
+/// Ask this only for an allocation that is lost or unknown, or whose node is unreachable.
+bool is_last_known(const state::State& state, const model::Allocation& alloc, const model::ServiceInstance& instance);
+
+}  // namespace core::api
