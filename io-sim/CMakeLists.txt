@@ -19,4 +19,4 @@ target_sources(io_sim
     plugins/cgroups.hpp plugins/device_plugin.hpp plugins/driver_plugin.hpp plugins/faults.hpp plugins/message.hpp plugins/plugin_host.hpp
     plugins/program.hpp plugins/task_config.hpp
     outside/consul_acl.hpp outside/consul_catalog.hpp outside/metadata.hpp outside/services.hpp outside/troubles.hpp outside/vault_secrets.hpp outside/vault_transit.hpp outside/web.hpp)
-target_link_libraries(io_sim PUBLIC core_artifact core_world core_describe Boost::json PRIVATE core_crypto PkgConfig::zstd)
+target_link_libraries(io_sim PUBLIC core_artifact core_world core_describe Boost::json PRIVATE core_client core_crypto PkgConfig::zstd)

@@ -100,6 +100,11 @@ struct VolumesChanged {
 /// Consul reported check statuses or stopped responding. Without Consul, this is emitted after a script check runs.
 struct ConsulChecksRead {};
 
+/// The DNS standby of the previous agent has handed over its copy of the services (dns/copy.hpp).
+struct DnsCopyInherited {
+  std::string services;
+};
+
 /// The state directory has stopped taking writes, or takes them again.
 struct ImpairmentChanged {
   bool is_impaired = false;
@@ -113,8 +118,8 @@ struct NoticeKinds
                          TaskDataChanged, VolumesChanged, ConsulChecksRead, drivers::Found, drivers::Said,
                          drivers::NotStarted, drivers::NetworkHeld, drivers::Prefetched, world::TaskStarted,
                          world::TaskExited, world::TaskLost, world::ProgramRan, world::SessionOutput,
-                         world::SessionEnded, world::TaskMeasured, DevicesDetected, DevicesReserved,
-                         ImpairmentChanged> {};
+                         world::SessionEnded, world::TaskMeasured, DevicesDetected, DevicesReserved, ImpairmentChanged,
+                         DnsCopyInherited> {};
 using Notice = base::Variant<NoticeKinds>;
 
 }  // namespace core::client

@@ -41,6 +41,7 @@ struct ListenDns {
 struct DnsListening {
   WorkToken token;
   std::string error;
+  std::string services{};  // the standby's copy (UpdateDnsCopy), with the first listener that is taken over from it
 };
 /// Effect: stop listening.
 struct CloseDns {
@@ -104,22 +105,31 @@ struct DnsUpstream {
 struct DnsSender {
   std::string alloc_id;
   std::uint32_t upstream = 0;  // a position in SetDnsFallback::upstreams
+  std::string namespace_{};
+  bool may_forward = true;
 };
-/// Effect: say how to forward once the agent's process has ended. The shell then keeps the listeners open until the
-/// next ListenDns takes them over, or until the directories of the senders' allocations are gone.
+/// Effect: tell the standby how to serve queries once the agent's process has ended. It keeps the listeners open until
+/// the next ListenDns takes them over, or until the directories of the senders' allocations are gone.
 struct SetDnsFallback {
   std::string domain;
   std::string alloc_dir;
   std::vector<std::string> allow_from{};
   std::vector<DnsUpstream> upstreams{};        // the first is for local senders that are not tasks
   std::map<std::string, DnsSender> senders{};  // by mark (dns_relay.hpp)
+  Duration ttl{};
+  bool acl_enabled = false;
+};
+/// Effect: change the standby's copy of the services, which it keeps in memory. A new agent's standby starts empty.
+struct UpdateDnsCopy {
+  std::string services;  // those that have changed, as in core/client/dns/copy.hpp
 };
 
 BOOST_DESCRIBE_STRUCT(DnsUpstream, (), (servers, timeout, rotate))
-BOOST_DESCRIBE_STRUCT(DnsSender, (), (alloc_id, upstream))
-BOOST_DESCRIBE_STRUCT(SetDnsFallback, (), (domain, alloc_dir, allow_from, upstreams, senders))
+BOOST_DESCRIBE_STRUCT(DnsSender, (), (alloc_id, upstream, namespace_, may_forward))
+BOOST_DESCRIBE_STRUCT(SetDnsFallback, (), (domain, alloc_dir, allow_from, upstreams, senders, ttl, acl_enabled))
+BOOST_DESCRIBE_STRUCT(UpdateDnsCopy, (), (services))
 BOOST_DESCRIBE_STRUCT(ListenDns, (), (token, alloc_id, network_namespace, address))
-BOOST_DESCRIBE_STRUCT(DnsListening, (), (token, error))
+BOOST_DESCRIBE_STRUCT(DnsListening, (), (token, error, services))
 BOOST_DESCRIBE_STRUCT(CloseDns, (), (alloc_id))
 BOOST_DESCRIBE_STRUCT(DnsQueried, (), (query, alloc_id, from, is_local, cgroup, labels, type, message_id))
 BOOST_DESCRIBE_STRUCT(DnsRecord, (), (name, type, address, target))

@@ -37,17 +37,17 @@ using Event = base::Variant<EventKinds, base::Copies::yes>;
 
 /// What to do, to be carried out in order.
 struct EffectKinds
-    : base::Alternatives<SendDatagram, OpenStream, SendStream, CloseStream, ResolveName, DiskBatch, ReadDirectory,
-                         FingerprintHost, MakeAllocDir, RemoveAllocDir, StartTask, RecoverTask, SignalTask, KillTask,
-                         ReadAllocFile, ListAllocDir, ApiAnswered, ApiStreamed, Logged, Exited, Compute, FetchArtifact,
-                         WriteTaskFile, ReadTaskFile, RunProgram, EndWork, CallEngine, EndEngineCall,
-                         CollectContainerLogs, CallHttp, ConnectTcp, MakeNetworkNamespace, RemoveNetworkNamespace,
-                         OpenSession, SendToSession, ResizeSession, CloseSession, MeasureHost, MeasureTask,
-                         SendToEngine, OpenTlsStream, OpenTaskSocket, CloseTaskSocket, SendMetrics, InspectProcess,
-                         ContinueInspection, EndInspection, ReloadConfig, InstallArtifact, ChangeAllocFiles, FindTasks,
-                         KillFoundTasks, OpenRelaySocket, CloseRelaySocket, AdjustTask, ListenDns, CloseDns, AnswerDns,
-                         ForwardDns, StartPlugin, StopPlugin, CallPlugin, SendToPlugin, EndPluginCall,
-                         PreparePluginTask, ReleasePluginTask, SetDnsFallback, UseCertificate, AppendAudit> {};
+    : base::Alternatives<
+          SendDatagram, OpenStream, SendStream, CloseStream, ResolveName, DiskBatch, ReadDirectory, FingerprintHost,
+          MakeAllocDir, RemoveAllocDir, StartTask, RecoverTask, SignalTask, KillTask, ReadAllocFile, ListAllocDir,
+          ApiAnswered, ApiStreamed, Logged, Exited, Compute, FetchArtifact, WriteTaskFile, ReadTaskFile, RunProgram,
+          EndWork, CallEngine, EndEngineCall, CollectContainerLogs, CallHttp, ConnectTcp, MakeNetworkNamespace,
+          RemoveNetworkNamespace, OpenSession, SendToSession, ResizeSession, CloseSession, MeasureHost, MeasureTask,
+          SendToEngine, OpenTlsStream, OpenTaskSocket, CloseTaskSocket, SendMetrics, InspectProcess, ContinueInspection,
+          EndInspection, ReloadConfig, InstallArtifact, ChangeAllocFiles, FindTasks, KillFoundTasks, OpenRelaySocket,
+          CloseRelaySocket, AdjustTask, ListenDns, CloseDns, AnswerDns, ForwardDns, StartPlugin, StopPlugin, CallPlugin,
+          SendToPlugin, EndPluginCall, PreparePluginTask, ReleasePluginTask, SetDnsFallback, UseCertificate,
+          AppendAudit, UpdateDnsCopy> {};
 using Effect = base::Variant<EffectKinds, base::Copies::yes>;
 
 using Effects = std::vector<Effect>;

@@ -6,4 +6,4 @@ target_sources(io_real_dns
           standby.cpp standby_link.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES parser.hpp response.hpp server.hpp socket_owners.hpp standby.hpp)
 target_include_directories(io_real_dns PRIVATE ${ldns_INCLUDE_DIRS})
-target_link_libraries(io_real_dns PUBLIC core_world io_real_net PRIVATE core_describe io_real_asio io_real_host io_real_plugins io_real_thread ${CMAKE_DL_LIBS})
+target_link_libraries(io_real_dns PUBLIC core_world io_real_net PRIVATE core_client core_describe io_real_asio io_real_host io_real_plugins io_real_thread ${CMAKE_DL_LIBS})

@@ -13,6 +13,7 @@
 #include "core/base/check.hpp"
 #include "io-real/host/plugins/plugin_socket.hpp"
 #include "io-real/host/system/files.hpp"
+#include "io-real/host/system/spawn.hpp"
 #include "io-real/net/endpoint.hpp"
 
 namespace io_real::dns {
@@ -21,6 +22,7 @@ namespace {
 constexpr timeval send_timeout{1, 0};
 constexpr timeval take_over_timeout{3, 0};
 constexpr std::size_t max_parcel_bytes = 8192;
+constexpr std::size_t max_text_bytes = std::size_t{64} << 20U;
 
 // The header of a message with descriptors, and what it points to.
 struct Envelope {
@@ -73,13 +75,14 @@ bool is_own_user(const host::Fd& connection) {
   return ::getsockopt(connection.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 && peer.uid == ::geteuid();
 }
 
-std::vector<host::Fd> ask_standby(const std::string& path) {
+std::vector<host::Fd> ask_standby(const std::string& path, std::string* services) {
   const host::Fd socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0));
   for (const int option : {SO_SNDTIMEO, SO_RCVTIMEO})
     ::setsockopt(socket.get(), SOL_SOCKET, option, &take_over_timeout, sizeof take_over_timeout);
   if (!use_path(&::connect, socket, path) || !is_own_user(socket)) return {};
   auto parcel = receive_parcel(socket.get());
   if (!parcel || parcel->files.size() != sockets_of_listener) return {};
+  if (services != nullptr) *services = text_of(receive_parcel(socket.get()).value_or(Parcel{}));
   return std::move(parcel->files);
 }
 
@@ -113,6 +116,16 @@ std::optional<Parcel> receive_parcel(int socket) {
   return parcel;
 }
 
+bool send_text(int socket, const std::string& text) {
+  if (text.size() <= max_parcel_bytes) return send_parcel(socket, text, {});
+  return send_parcel(socket, "file", {host::memory_file(text).get()});
+}
+
+std::string text_of(const Parcel& parcel) {
+  if (parcel.files.size() != 1) return parcel.text;
+  return host::read_small_file(host::link_to(parcel.files.front()), max_text_bytes).value_or("");
+}
+
 std::filesystem::path handover_path(const std::filesystem::path& folder, const core::world::ListenDns& listener) {
   return folder / handover_name(listener, '_');
 }
@@ -129,13 +142,13 @@ std::expected<host::Fd, std::string> open_handover(const std::filesystem::path& 
   return std::unexpected(host::errno_text("listen unix " + path.string(), error));
 }
 
-std::vector<host::Fd> take_over(const std::filesystem::path& path) {
+std::vector<host::Fd> take_over(const std::filesystem::path& path, std::string* services) {
   const host::Fd folder = folder_of(path);
-  return folder ? ask_standby(short_path(folder, path)) : std::vector<host::Fd>{};
+  return folder ? ask_standby(short_path(folder, path), services) : std::vector<host::Fd>{};
 }
 
 std::vector<host::Fd> take_over_from_abstract(const core::world::ListenDns& listener) {
-  std::vector<host::Fd> sockets = ask_standby('\0' + ("nomad-dns/" + handover_name(listener, '/')));
+  std::vector<host::Fd> sockets = ask_standby('\0' + ("nomad-dns/" + handover_name(listener, '/')), nullptr);
   if (sockets.empty() || !is_bound_to(sockets[0], IPPROTO_UDP, listener.address) ||
       !is_bound_to(sockets[1], IPPROTO_TCP, listener.address))
     return {};
@@ -143,9 +156,12 @@ std::vector<host::Fd> take_over_from_abstract(const core::world::ListenDns& list
   return sockets;
 }
 
-bool hand_over(const std::vector<int>& sockets) {
-  while (const host::Fd agent{::accept4(sockets.back(), nullptr, nullptr, SOCK_CLOEXEC)})
-    if (is_own_user(agent) && send_parcel(agent.get(), "1", sockets)) return true;
+bool hand_over(const std::vector<int>& sockets, const std::string& services) {
+  while (const host::Fd agent{::accept4(sockets.back(), nullptr, nullptr, SOCK_CLOEXEC)}) {
+    if (!is_own_user(agent) || !send_parcel(agent.get(), "1", sockets)) continue;
+    send_text(agent.get(), services);  // fails if the agent does not want them
+    return true;
+  }
   return false;
 }
 

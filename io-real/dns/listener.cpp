@@ -117,11 +117,11 @@ bool Listener::is_abandoned() const {
          (::access(handover_file_.c_str(), F_OK) != 0 && errno == ENOENT);
 }
 
-void Listener::offer() {
+void Listener::offer(const std::shared_ptr<const std::string>& services) {
   handover_.async_wait(boost::asio::posix::descriptor_base::wait_read,
-                       [this, self = shared_from_this()](boost::system::error_code error) {
+                       [this, self = shared_from_this(), services](boost::system::error_code error) {
                          if (error || is_handed_over()) return;
-                         if (!hand_over(sockets())) return offer();
+                         if (!hand_over(sockets(), *services)) return offer(services);
                          handover_.close(error);
                          tcp_.close(error);
                        });

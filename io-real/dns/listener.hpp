@@ -43,8 +43,8 @@ class Listener : public std::enable_shared_from_this<Listener> {
   bool can_hand_over() const { return handover_.is_open(); }
   const std::filesystem::path& handover_file() const { return handover_file_; }
   std::vector<int> sockets() { return {udp_.native_handle(), tcp_.native_handle(), handover_.native_handle()}; }
-  /// Gives the sockets to the first agent that asks. After that, the listener only sends responses.
-  void offer();
+  /// Gives the sockets and `services` to the first agent that asks. After that, the listener only sends responses.
+  void offer(const std::shared_ptr<const std::string>& services);
   bool is_handed_over() const { return !tcp_.is_open(); }
   /// Whether no agent can ask for the sockets, because the network namespace or the handover file is gone.
   bool is_abandoned() const;

@@ -78,9 +78,10 @@ void Queries::forward(const core::world::ForwardDns& forward) {
   exchange->start(forward, query.sender.connection != nullptr, query.bytes);
 }
 
-void Queries::stop() {
+void Queries::stop(const PassOn& pass_on) {
   for (const auto& [id, query] : std::exchange(queries_, {})) {
     if (query.exchange) query.exchange->cancel();
+    if (pass_on && pass_on(query.sender, query.bytes)) continue;
     query.sender.reply(encode_error(query.message, Rcode::server_failure));
   }
   for (const auto& [alloc_id, listener] : std::exchange(listeners_, {})) listener->close();

@@ -1,6 +1,7 @@
 // The listeners of one process, and the queries that they have received and that are not answered yet.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -25,8 +26,12 @@ class Queries {
   void close(const std::string& alloc_id);
   void answer(const core::world::AnswerDns& answer);
   void forward(const core::world::ForwardDns& forward);
-  /// Closes everything. Open queries get SERVFAIL, so that their senders ask again at once.
-  void stop();
+  /// Returns false if nobody else will answer the query.
+  using PassOn = std::function<bool(const Sender& sender, const std::string& bytes)>;
+  /// Closes everything. Open queries that are not passed on get SERVFAIL, so that their senders ask again at once.
+  void stop(const PassOn& pass_on = nullptr);
+  /// Takes a query in, as the listeners do.
+  void receive(Sender sender, std::string_view bytes);
   const Listeners& listeners() const { return listeners_; }
 
  private:
@@ -38,8 +43,6 @@ class Queries {
     core::world::WorkToken token{};  // of the exchange
     Exchange::Failure failure{};     // the last error response, or else whether a server was silent
   };
-
-  void receive(Sender sender, std::string_view bytes);
 
   boost::asio::io_context& context_;
   Parser parser_;

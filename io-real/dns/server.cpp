@@ -18,6 +18,7 @@ struct Server::State {
   std::shared_ptr<StandbyLink> standby;
   // By allocation ID. Whoever has the abstract name can hold up the loop for seconds, so each is asked only once.
   std::set<std::string> asked_abstract;
+  bool has_inherited = false;  // a standby's copy of the services
 };
 
 Server::Server(boost::asio::io_context& context, std::filesystem::path handover_folder, net::Report report, Log log)
@@ -28,7 +29,7 @@ Server::Server(boost::asio::io_context& context, std::filesystem::path handover_
 Server::~Server() { stop(); }
 
 void Server::stop() {
-  if (state_) state_->queries.stop();
+  if (state_) state_->queries.stop(std::bind_front(&StandbyLink::pass_on, state_->standby));
   state_.reset();
 }
 
@@ -37,13 +38,16 @@ void Server::carry_out(const core::world::ListenDns& listen) {
   if (!parser) return report_(core::world::DnsListening{listen.token, parser.error()});
   if (!state_) state_ = std::make_unique<State>(context_, *parser, handover_folder_, report_);
   if (state_->queries.listeners().contains(listen.alloc_id)) carry_out(core::world::CloseDns{listen.alloc_id});
-  report_(core::world::DnsListening{listen.token, open(listen)});
+  core::world::DnsListening result{listen.token, ""};
+  result.error = open(listen, state_->has_inherited ? nullptr : &result.services);
+  if (!result.services.empty()) state_->has_inherited = true;
+  report_(std::move(result));
   state_->standby->listener_changed(listen.alloc_id);
 }
 
-std::string Server::open(const core::world::ListenDns& listen) {
+std::string Server::open(const core::world::ListenDns& listen, std::string* services) {
   Queries& queries = state_->queries;
-  std::string error = queries.listen(listen, take_over(handover_path(handover_folder_, listen)));
+  std::string error = queries.listen(listen, take_over(handover_path(handover_folder_, listen), services));
   if (!error.empty() && state_->asked_abstract.insert(listen.alloc_id).second)
     error = queries.listen(listen, take_over_from_abstract(listen));
   if (!error.empty()) return error;
@@ -74,6 +78,10 @@ void Server::carry_out(const core::world::ForwardDns& forward) {
 
 void Server::carry_out(const core::world::SetDnsFallback& fallback) {
   if (state_) state_->standby->set(fallback);
+}
+
+void Server::carry_out(const core::world::UpdateDnsCopy& update) {
+  if (state_) state_->standby->update(update);
 }
 
 }  // namespace io_real::dns

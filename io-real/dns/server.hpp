@@ -23,12 +23,13 @@ class Server {
   void carry_out(const core::world::AnswerDns& answer);
   void carry_out(const core::world::ForwardDns& forward);
   void carry_out(const core::world::SetDnsFallback& fallback);
-  /// Fails the open queries, and leaves the sockets to the standby (standby.hpp).
+  void carry_out(const core::world::UpdateDnsCopy& update);
+  /// Leaves the sockets and the open queries to the standby (standby.hpp).
   void stop();
 
  private:
   struct State;
-  std::string open(const core::world::ListenDns& listen);
+  std::string open(const core::world::ListenDns& listen, std::string* services);
 
   boost::asio::io_context& context_;
   std::filesystem::path handover_folder_;

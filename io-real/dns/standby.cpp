@@ -4,15 +4,14 @@
 
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
-#include <boost/json/parse.hpp>
 #include <utility>
 
-#include "core/base/subnet.hpp"
-#include "core/base/text.hpp"
+#include "core/client/dns/standby.hpp"
 #include "core/describe/json.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/world/dns_relay.hpp"
 #include "io-real/dns/queries.hpp"
-#include "io-real/host/system/files.hpp"
+#include "io-real/dns/standby_link.hpp"
 
 namespace io_real::dns {
 namespace {
@@ -20,7 +19,17 @@ namespace {
 namespace world = core::world;
 
 constexpr std::chrono::milliseconds tidy_interval{250};
-constexpr std::size_t max_fallback_bytes = std::size_t{64} << 20U;
+
+// Removes the first line of `text` and returns it.
+std::string take_line(std::string& text) {
+  std::string line = text.substr(0, text.find('\n'));
+  text.erase(0, line.size() + 1);
+  return line;
+}
+
+core::Address take_address(std::string& text) {
+  return core::Address::parse(take_line(text)).value_or(core::Address{});
+}
 
 core::Instant standby_time() { return core::Instant{} + std::chrono::steady_clock::now().time_since_epoch(); }
 
@@ -32,25 +41,16 @@ class Standby {
 
   // The sockets join the event loop only afterwards, so that they cost the agent's queries nothing.
   void follow_agent() {
-    std::map<std::string, std::pair<world::ListenDns, std::vector<host::Fd>>> listeners;
-    host::Fd fallback;
-    while (auto parcel = receive_parcel(STDIN_FILENO)) {
-      const auto lines = core::base::split<std::string>(parcel->text, "\n", core::base::EmptyParts::keep);
-      if (parcel->files.size() == 1)
-        fallback = std::move(parcel->files.front());
-      else if (parcel->files.empty())
-        listeners.erase(lines.at(0));
-      else
-        listeners[lines.at(0)] = {
-            world::ListenDns{{}, lines.at(0), lines.at(2), core::Address::parse(lines.at(1)).value_or(core::Address{})},
-            std::move(parcel->files)};
+    while (auto parcel = receive_parcel(STDIN_FILENO)) take(std::move(*parcel));
+    for (auto& [alloc_id, listener] : std::exchange(held_, {}))
+      queries_.listen(listener.first, std::move(listener.second));
+    const auto services = std::make_shared<const std::string>(decisions_.services());
+    for (const auto& [alloc_id, listener] : queries_.listeners()) listener->offer(services);
+    for (std::string& text : std::exchange(passed_on_, {})) {
+      const auto listener = queries_.listeners().find(take_line(text));
+      const core::Address from = take_address(text);
+      if (listener != queries_.listeners().end()) queries_.receive({listener->second, nullptr, from}, text);
     }
-    boost::system::error_code error;
-    const auto value =
-        boost::json::parse(host::read_small_file(host::link_to(fallback), max_fallback_bytes).value_or(""), error);
-    fallback_ = core::describe::from_json<world::SetDnsFallback>(value).value_or(world::SetDnsFallback{});
-    for (auto& [alloc_id, listener] : listeners) queries_.listen(listener.first, std::move(listener.second));
-    for (const auto& [alloc_id, listener] : queries_.listeners()) listener->offer();
   }
 
   void serve() {
@@ -69,21 +69,34 @@ class Standby {
   }
 
  private:
+  void take(Parcel parcel) {
+    std::string text = text_of(parcel);
+    if (text.empty()) return;
+    const auto kind = static_cast<StandbyMessage>(text.front());
+    text.erase(0, 1);
+    switch (kind) {
+      case StandbyMessage::fallback:
+        if (auto fallback = core::describe::from_json<world::SetDnsFallback>(core::describe::parse_or_null(text)))
+          decisions_.on(std::move(*fallback));
+        return;
+      case StandbyMessage::services:
+        return decisions_.on(world::UpdateDnsCopy{std::move(text)});
+      case StandbyMessage::query:
+        return passed_on_.push_back(std::move(text));
+      case StandbyMessage::listener:
+        const std::string alloc_id = take_line(text);
+        const core::Address address = take_address(text);
+        held_.erase(alloc_id);
+        if (!parcel.files.empty())
+          held_[alloc_id] = {world::ListenDns{{}, alloc_id, text, address}, std::move(parcel.files)};
+    }
+  }
+
   void on(const world::DnsQueried& query) {
-    const world::DnsSender* const task = world::find_dns_sender(fallback_.senders, query);
-    const bool is_allowed = std::ranges::any_of(fallback_.allow_from, [&](const std::string& text) {
-      const auto subnet = core::base::Subnet::parse(text);
-      return subnet && subnet->contains(query.from);
-    });
-    std::string name;
-    for (const std::string& label : query.labels) name += '.' + core::base::lower_case(label);
-    // NXDOMAIN would make proxies forget the instances that they know.
-    if (name.ends_with('.' + fallback_.domain))
-      return queries_.answer({.query = query.query, .code = world::DnsCode::server_failure});
-    if (task == nullptr && !(query.is_local && (is_allowed || query.cgroup.empty())))
-      return queries_.answer({.query = query.query, .code = world::DnsCode::refused});
-    const world::DnsSender sender = task != nullptr ? *task : world::DnsSender{};
-    carry_out(relay_.start(standby_time(), query, sender.alloc_id, fallback_.upstreams.at(sender.upstream)));
+    auto decision = decisions_.decide(query, rng_);
+    if (auto* const forward = std::get_if<core::client::DnsStandby::Forward>(&decision))
+      return carry_out(relay_.start(standby_time(), query, forward->alloc_id, std::move(forward->upstream)));
+    queries_.answer(std::get<world::AnswerDns>(decision));
   }
 
   void carry_out(world::DnsRelay::Next next) {
@@ -94,8 +107,9 @@ class Standby {
   }
 
   void close_unused() {
-    const bool has_tasks = std::ranges::any_of(fallback_.senders, [&](const auto& sender) {
-      return ::access((fallback_.alloc_dir + '/' + sender.second.alloc_id).c_str(), F_OK) == 0 || errno != ENOENT;
+    const world::SetDnsFallback& fallback = decisions_.fallback();
+    const bool has_tasks = std::ranges::any_of(fallback.senders, [&](const auto& sender) {
+      return ::access((fallback.alloc_dir + '/' + sender.second.alloc_id).c_str(), F_OK) == 0 || errno != ENOENT;
     });
     for (const auto& [alloc_id, listener] : Queries::Listeners(queries_.listeners()))
       if (!has_tasks || listener->is_abandoned() || (listener->is_handed_over() && relay_.is_idle()))
@@ -105,7 +119,10 @@ class Standby {
   boost::asio::io_context context_{1};
   std::vector<world::Event> events_;
   Queries queries_;
-  world::SetDnsFallback fallback_;
+  std::map<std::string, std::pair<world::ListenDns, std::vector<host::Fd>>> held_;  // while the agent runs
+  std::vector<std::string> passed_on_;
+  core::client::DnsStandby decisions_;
+  core::Rng rng_{static_cast<std::uint64_t>(::getpid())};  // only for the order of records
   world::DnsRelay relay_;
 };
 

@@ -1,9 +1,9 @@
-// The standby is a process that forwards the tasks' DNS queries while the agent does not run.
+// The standby is a process that serves the DNS sockets while the agent does not run. core/client/dns/standby.hpp has
+// its decisions.
 //
-// It sleeps with copies of the listeners' sockets until its standard input ends, so it takes over after a crash too,
-// and the port is never closed. It reads parcels (handover.hpp) there. The first has the folder of the handover
-// sockets. Each later one has a file with SetDnsFallback as JSON, or three lines with a listener's allocation, address
-// and namespace, which come without sockets if it has closed.
+// It holds copies of the listeners' sockets and does not read them until its standard input ends, so it takes over
+// after a crash too, and the port is never closed. It reads parcels (handover.hpp) there. The first has the folder of
+// the handover sockets. Each later one starts with a letter (standby_link.hpp).
 #pragma once
 
 namespace io_real::dns {

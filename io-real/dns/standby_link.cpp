@@ -16,15 +16,32 @@ namespace io_real::dns {
 void StandbyLink::listener_changed(const std::string& alloc_id) {
   const auto found = listeners_.find(alloc_id);
   // The standby must not hold a port that it cannot give back.
-  if (found == listeners_.end() || !found->second->can_hand_over()) return send(alloc_id + "\n\n", {});
+  if (found == listeners_.end() || !found->second->can_hand_over()) return send(StandbyMessage::listener, alloc_id);
   const core::world::ListenDns& wanted = found->second->wanted();
-  send(alloc_id + '\n' + wanted.address.text() + '\n' + wanted.network_namespace, found->second->sockets());
+  send(StandbyMessage::listener, alloc_id + '\n' + wanted.address.text() + '\n' + wanted.network_namespace,
+       found->second->sockets());
 }
 
 void StandbyLink::set(const core::world::SetDnsFallback& fallback) {
-  if (std::exchange(fallback_, boost::json::serialize(core::describe::to_json(fallback))).empty())
-    return keep_running();
-  send("fallback", {host::memory_file(fallback_).get()});
+  const bool is_first = known_.fallback().upstreams.empty();
+  known_.on(fallback);
+  if (is_first) return keep_running();
+  send_fallback();
+}
+
+void StandbyLink::update(const core::world::UpdateDnsCopy& update) {
+  known_.on(update);
+  send(StandbyMessage::services, update.services);
+}
+
+bool StandbyLink::pass_on(const Sender& sender, const std::string& bytes) {
+  if (sender.connection || !sender.listener->can_hand_over()) return false;
+  send(StandbyMessage::query, sender.listener->wanted().alloc_id + '\n' + sender.address.text() + '\n' + bytes);
+  return static_cast<bool>(socket_);
+}
+
+void StandbyLink::send_fallback() {
+  send(StandbyMessage::fallback, boost::json::serialize(core::describe::to_json(known_.fallback())));
 }
 
 void StandbyLink::keep_running() {
@@ -47,13 +64,16 @@ void StandbyLink::start() {
     return;
   process_ = host::open_child(pid);
   if (process_) socket_ = std::move(ours);
-  send(handover_folder_, {});
-  send("fallback", {host::memory_file(fallback_).get()});
+  send_text(socket_.get(), handover_folder_);  // if this fails, so does the next
+  send_fallback();
+  send(StandbyMessage::services, known_.services());
   for (const auto& [alloc_id, listener] : listeners_) listener_changed(alloc_id);
 }
 
-void StandbyLink::send(const std::string& text, const std::vector<int>& files) {
-  if (!socket_ || send_parcel(socket_.get(), text, files)) return;
+void StandbyLink::send(StandbyMessage kind, const std::string& text, const std::vector<int>& sockets) {
+  if (!socket_) return;
+  const std::string message = static_cast<char>(kind) + text;
+  if (sockets.empty() ? send_text(socket_.get(), message) : send_parcel(socket_.get(), message, sockets)) return;
   host::kill_process(process_);
   socket_.reset();
 }

@@ -5,9 +5,18 @@
 #include <memory>
 #include <string>
 
+#include "core/client/dns/standby.hpp"
 #include "io-real/dns/queries.hpp"
 
 namespace io_real::dns {
+
+/// The first byte of a text for the standby.
+enum class StandbyMessage : char {
+  fallback = 'F',  // SetDnsFallback as JSON
+  services = 'S',  // UpdateDnsCopy::services
+  listener = 'L',  // lines with its allocation, address and namespace; it comes without sockets if it has closed
+  query = 'Q',     // lines with the listener's allocation and the sender's address, and then a datagram
+};
 
 /// The standby takes over when this is destroyed.
 class StandbyLink : public std::enable_shared_from_this<StandbyLink> {
@@ -18,16 +27,20 @@ class StandbyLink : public std::enable_shared_from_this<StandbyLink> {
   void listener_changed(const std::string& alloc_id);
   /// The first call starts the standby.
   void set(const core::world::SetDnsFallback& fallback);
+  void update(const core::world::UpdateDnsCopy& update);
+  /// Leaves an open query to the standby. Returns false if that is not possible.
+  bool pass_on(const Sender& sender, const std::string& bytes);
 
  private:
   void keep_running();
   void start();
-  void send(const std::string& text, const std::vector<int>& files);
+  void send(StandbyMessage kind, const std::string& text, const std::vector<int>& sockets = {});
+  void send_fallback();
 
   const Queries::Listeners& listeners_;
   std::string handover_folder_;
   boost::asio::steady_timer check_;
-  std::string fallback_;  // as JSON
+  core::client::DnsStandby known_;  // what a new standby must be told
   host::Fd socket_;
   host::Fd process_;
 };

@@ -133,6 +133,7 @@ struct Loop::Impl {
   void on(world::CloseDns& effect) { name_server.carry_out(effect); }
   void on(world::AnswerDns& effect) { name_server.carry_out(effect); }
   void on(world::SetDnsFallback& effect) { name_server.carry_out(effect); }
+  void on(world::UpdateDnsCopy& effect) { name_server.carry_out(effect); }
   void on(world::ForwardDns& effect) { name_server.carry_out(effect); }
   void on(world::Logged& effect) { log->write(now.wall, effect); }
   void on(world::Exited& effect) {

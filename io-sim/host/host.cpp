@@ -60,6 +60,7 @@ void Host::lose_power(Engine::Ending containers) {
   if (containers == Engine::Ending::shut_down) tasks_.shut_down();
   tasks_.lose_power();
   plugins_.lose_power();
+  dns_.lose_power();
   networks_.all().clear();
   volumes_.lose_power();
   files_.lose_memory();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/client/dns/answers.hpp"
 #include "core/client/dns/task_resolver.hpp"
 #include "core/client/dns/zone.hpp"
 #include "core/client/network/names.hpp"
@@ -10,10 +11,7 @@
 namespace core::client {
 
 DnsAskers::DnsAskers(const Config& config, const Allocations& allocations)
-    : settings_(config.dns), allocations_(allocations) {
-  for (const std::string& text : settings_.allow_from)
-    if (const auto subnet = base::Subnet::parse(text)) allowed_.push_back(*subnet);
-}
+    : settings_(config.dns), allocations_(allocations), allowed_(allowed_dns_subnets(config.dns)) {}
 
 void DnsAskers::on(Turn&, const ClientStarted&) {
   has_started_ = true;
@@ -38,7 +36,7 @@ void DnsAskers::index(const std::string& alloc_id) {
   }
   std::vector<std::string>& marks = marks_[alloc_id];
   const model::TaskGroup& group = runner->tasks().place_of_group().group;
-  DnsOwner owner{alloc_id};
+  DnsOwner owner{.alloc_id = alloc_id, .namespace_ = runner->alloc().namespace_};
   if (!group.networks.empty()) owner.options = group.networks.front().dns.value_or(model::DnsConfig{}).options;
   const auto add = [&](const std::string& mark) {
     marks.push_back(mark);
@@ -86,12 +84,8 @@ DnsAskers::Asker DnsAskers::identify(const world::DnsQueried& query) const {
   const DnsOwner* const owner = world::find_dns_sender(owners_, query);
   if (const AllocRunner* const runner = owner != nullptr ? allocations_.find(owner->alloc_id) : nullptr)
     return {&runner->alloc(), true, owner->may_forward, owner};
-  const bool is_allowed = query.alloc_id.empty() && std::ranges::any_of(allowed_, [&](const base::Subnet& one) {
-                            return one.contains(query.from);
-                          });
-  // A local sender whose cgroup is unknown may be a task, which must not lose the names that it resolved without us.
-  return {.may_resolve = is_allowed || (query.is_local && !settings_.acl_enabled),
-          .may_forward = query.is_local && (is_allowed || query.cgroup.empty())};
+  const DnsRights rights = rights_of_dns_stranger(query, settings_, allowed_);
+  return {.may_resolve = rights.may_resolve, .may_forward = rights.may_forward};
 }
 
 }  // namespace core::client

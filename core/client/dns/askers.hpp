@@ -20,6 +20,7 @@ struct DnsOwner {
   std::string engine{};                // see resolver_engine()
   std::vector<std::string> options{};  // of the group's `dns` block
   bool may_forward = true;
+  std::string namespace_{};
 };
 
 class DnsAskers {

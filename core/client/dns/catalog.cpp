@@ -2,11 +2,8 @@
 
 #include <algorithm>
 
-#include <boost/json/object.hpp>
-#include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
-
 #include "core/base/url.hpp"
+#include "core/client/dns/copy.hpp"
 #include "core/describe/loose_json.hpp"
 #include "core/model/namespace.hpp"
 
@@ -24,6 +21,8 @@ constexpr Duration dns_read_lifetime = 1s;      // how long a result without a w
 constexpr Duration dns_read_delay = 1s;         // how long queries wait for a read; twice that if there is no copy
 constexpr Duration dns_retry_delay = 1s;        // up to three times that
 constexpr Duration dns_retry_idle = 10s;        // retries without a watch end this long after the last query
+// The servers do not wake a blocking query for everything that ends a last known instance.
+constexpr Duration dns_last_known_wait = 1s;
 constexpr Duration dns_first_read_interval = 20ms;
 constexpr Duration dns_refresh_interval = 1s;
 // A list costs the servers more the longer it is, so the pause after it grows with it.
@@ -40,26 +39,12 @@ std::span<const boost::json::value> dns_items(const boost::json::value& value) {
   return {value.get_array().data(), value.get_array().size()};
 }
 
-std::vector<DnsInstance> dns_instances_of(std::span<const boost::json::value> rows) {
-  std::vector<DnsInstance> out;
-  for (const boost::json::value& row : rows) {
-    DnsInstance& instance = out.emplace_back();
-    boost::system::error_code no_port;
-    instance.host = dns_text(describe::LooseJson(row, "Address").value());
-    instance.address =
-        dns_address(instance.host, describe::LooseJson(row, "Port").value().to_number<std::uint16_t>(no_port));
-    for (const boost::json::value& tag : dns_items(describe::LooseJson(row, "Tags").value()))
-      instance.tags.push_back(dns_lower(dns_text(tag)));
-  }
-  return out;
-}
-
 Instant dns_retry_time(Turn& turn) { return turn.now.instant + turn.rng.between(dns_retry_delay, 3 * dns_retry_delay); }
 
 }  // namespace
 
 DnsCatalog::Key DnsCatalog::key_of(const std::string& namespace_, const std::string& name) {
-  return {dns_lower(namespace_ + '/' + name), namespace_, name};
+  return {folded_dns_service(namespace_, name), namespace_, name};
 }
 
 DnsCatalog::Found DnsCatalog::find(Instant now, const std::string& namespace_, const std::string& name) {
@@ -88,6 +73,8 @@ DnsCatalog::Found DnsCatalog::find(Instant now, const std::string& namespace_, c
     out.is_known = true;
     for (const DnsInstance& instance : *service.instances) out.instances.push_back(&instance);
   }
+  // The standby has just answered from this copy, so its askers do not wait for servers that may be starting too.
+  if (out.is_known && has_inherited_ && !has_read_) out.wait_until = {};
   return out;
 }
 
@@ -135,6 +122,7 @@ void DnsCatalog::read(Turn& turn, const Key& key, Service& service) {
   schedule(key, service, Instant::never());
   service.is_reading = true;
   reads_.get(turn, "/v1/service/" + base::url_escaped(key.name), key.namespace_, service.index,
+             service.has_last_known ? dns_last_known_wait : DnsReads::default_wait,
              [this, key](Turn& next, const std::optional<DnsReads::Result>& result) { take(next, key, result); });
 }
 
@@ -151,8 +139,10 @@ void DnsCatalog::take(Turn& turn, const Key& key, const std::optional<DnsReads::
     if (service.wait_until) service.wait_until = now;
     return schedule(key, service, dns_retry_time(turn));
   }
-  std::vector<DnsInstance> instances = dns_instances_of({result->rows.data(), result->rows.size()});
-  if (service.instances ? *service.instances != instances : !instances.empty()) save_soon(now);
+  has_read_ = true;
+  std::vector<DnsInstance> instances = decode_dns_instances(result->rows);
+  service.has_last_known = std::ranges::count(instances, DnsInstance::last_known, &DnsInstance::fallback) > 0;
+  if (service.instances ? *service.instances != instances : !instances.empty()) note_change(now, key);
   if (!instances.empty()) {
     guessed_.erase(key);
     list(key.namespace_);
@@ -213,7 +203,7 @@ std::size_t DnsCatalog::take_list(Turn& turn, const std::string& namespace_, con
     } else {
       service.instances.emplace();
       schedule(key, service, turn.now.instant);
-      save_soon(turn.now.instant);
+      note_change(turn.now.instant, key);
     }
   }
   return listed.size();
@@ -237,13 +227,27 @@ void DnsCatalog::refresh_next(Turn& turn) {
 void DnsCatalog::on(Turn&, const ClientStarted& started) {
   if (!settings_.enabled) return;
   list(std::string(model::default_namespace));
-  boost::system::error_code ignored;  // a damaged file gives an empty copy
-  const boost::json::value stored = boost::json::parse(started.stored->dns_services, ignored);
-  for (const boost::json::value& row : dns_items(stored)) {
-    const Key key = key_of(dns_text(describe::LooseJson(row, "Namespace").value()),
-                           dns_text(describe::LooseJson(row, "ServiceName").value()));
-    if (Service* const service = add(key))
-      service->instances = dns_instances_of(dns_items(describe::LooseJson(row, "Instances").value()));
+  load(started.stored->dns_services);
+}
+
+// The stored copy is older by the delay of its writes, or by much more if the disk is full.
+void DnsCatalog::on(Turn& turn, const DnsCopyInherited& inherited) {
+  if (has_read_) return;
+  has_inherited_ = true;
+  ++version_;
+  for (auto& [key, service] : services_) {
+    service.instances.reset();
+    changed_.insert(key);
+  }
+  load(inherited.services);
+  save_soon(turn.now.instant);
+}
+
+void DnsCatalog::load(const std::string& services) {
+  for (DnsService& one : decode_dns_services(services)) {
+    const Key key = key_of(one.namespace_, one.name);
+    if (Service* const service = add(key)) service->instances = std::move(one.instances);
+    changed_.insert(key);
     list(key.namespace_);
   }
 }
@@ -253,6 +257,21 @@ void DnsCatalog::on(Turn&, const AllocChanged& changed) {
   if (const AllocRunner* const runner = allocations_.find(changed.alloc_id)) list(runner->alloc().namespace_);
 }
 
+void DnsCatalog::note_change(Instant now, const Key& key) {
+  changed_.insert(key);
+  save_soon(now);
+}
+
+void DnsCatalog::update_standby(Turn& turn) {
+  std::vector<DnsService> changes;
+  for (const Key& key : std::exchange(changed_, {})) {
+    DnsService& change = changes.emplace_back(key.namespace_, key.name, std::vector<DnsInstance>{});
+    if (const auto found = services_.find(key); found != services_.end() && found->second.instances)
+      change.instances = *found->second.instances;
+  }
+  turn.out.emplace_back(world::UpdateDnsCopy{encode_dns_services(changes)});
+}
+
 void DnsCatalog::save_soon(Instant now) {
   if (store_.keeps()) save_at_ = std::min(save_at_, now + dns_save_delay);
 }
@@ -260,30 +279,22 @@ void DnsCatalog::save_soon(Instant now) {
 void DnsCatalog::save(Turn& turn) {
   save_at_ = Instant::never();
   if (writes_.has_open()) return save_soon(turn.now.instant);
-  boost::json::array all;
-  for (const auto& [key, service] : services_) {
-    if (!service.instances || service.instances->empty()) continue;
-    boost::json::array instances;
-    for (const DnsInstance& one : *service.instances)
-      instances.push_back(boost::json::object{{"Address", one.host},
-                                              {"Port", one.address.port},
-                                              {"Tags", boost::json::array(one.tags.begin(), one.tags.end())}});
-    all.push_back(boost::json::object{
-        {"Namespace", key.namespace_}, {"ServiceName", key.name}, {"Instances", std::move(instances)}});
-  }
-  store_.write(turn, writes_, store_.put_dns_services(boost::json::serialize(all)),
-               [this](Turn& next, const std::string& error) {
-                 if (error.empty()) return;
-                 next.log(world::LogLevel::warn, "failed to store services, retrying", {{"error", error}},
-                          "client.dns");
-                 save_soon(next.now.instant);
-               });
+  std::vector<DnsService> all;
+  for (const auto& [key, service] : services_)
+    if (service.instances && !service.instances->empty()) all.push_back({key.namespace_, key.name, *service.instances});
+  store_.write(
+      turn, writes_, store_.put_dns_services(encode_dns_services(all)), [this](Turn& next, const std::string& error) {
+        if (error.empty()) return;
+        next.log(world::LogLevel::warn, "failed to store services, retrying", {{"error", error}}, "client.dns");
+        save_soon(next.now.instant);
+      });
 }
 
 void DnsCatalog::wake(Turn& turn) {
   const Instant now = turn.now.instant;
   if (deadline() > now) return;
   while (!schedule_.empty() && schedule_.begin()->first <= now) advance(turn, Key(schedule_.begin()->second));
+  if (!changed_.empty()) update_standby(turn);
   if (save_at_ <= now) save(turn);
   if (!reads_.is_ready()) return;
   if (lists_due_ <= now) read_lists(turn);
@@ -292,6 +303,7 @@ void DnsCatalog::wake(Turn& turn) {
 
 Instant DnsCatalog::deadline() const {
   if (!settings_.enabled) return Instant::never();
+  if (!changed_.empty()) return at_once;
   const Instant own = std::min(save_at_, schedule_.empty() ? Instant::never() : schedule_.begin()->first);
   if (!reads_.is_ready()) return own;
   return std::min({own, lists_due_, unread_.empty() && outdated_.empty() ? Instant::never() : refresh_at_});

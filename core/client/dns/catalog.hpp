@@ -1,7 +1,8 @@
 // This client's copy of the serving instances.
 //
 // A service in use is watched with a blocking query. Any other service is read when it is asked for. All services are
-// also read slowly in the background and stored on disk, but that copy is used only if the servers do not respond.
+// also read slowly in the background and stored on disk, but that copy is used only if the servers do not respond. The
+// standby gets each change at once, and hands its copy to the next agent, so a restart loses nothing on a full disk.
 #pragma once
 
 #include <compare>
@@ -37,8 +38,9 @@ class DnsCatalog {
   std::size_t size() const { return services_.size(); }
   std::size_t watches() const { return watches_; }
 
-  using Hooks = parts::Hooks<parts::Timer, ClientStarted, AllocChanged>;
+  using Hooks = parts::Hooks<parts::Timer, ClientStarted, DnsCopyInherited, AllocChanged>;
   void on(Turn& turn, const ClientStarted& started);
+  void on(Turn& turn, const DnsCopyInherited& inherited);
   void on(Turn& turn, const AllocChanged& changed);
   void wake(Turn& turn);
   Instant deadline() const;
@@ -60,6 +62,7 @@ class DnsCatalog {
     bool is_reading = false;
     bool is_watched = false;
     bool is_listed = false;
+    bool has_last_known = false;  // an instance is named only because nothing has replaced it
   };
   struct List {
     std::uint64_t index = 0;
@@ -78,6 +81,9 @@ class DnsCatalog {
   void read_lists(Turn& turn);
   std::size_t take_list(Turn& turn, const std::string& namespace_, const boost::json::array& rows);
   void refresh_next(Turn& turn);
+  void load(const std::string& services);
+  void note_change(Instant now, const Key& key);
+  void update_standby(Turn& turn);
   void save_soon(Instant now);
   void save(Turn& turn);
 
@@ -93,6 +99,9 @@ class DnsCatalog {
   Instant lists_due_ = Instant::never();
   std::set<Key> unread_;    // listed, and waiting for their first background read
   std::set<Key> outdated_;  // may have changed since their last read
+  std::set<Key> changed_;   // the standby does not have their instances yet
+  bool has_read_ = false;   // the servers have answered a read of a service
+  bool has_inherited_ = false;
   Key last_refreshed_;
   Instant refresh_at_;
   Instant save_at_ = Instant::never();

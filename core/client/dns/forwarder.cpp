@@ -72,12 +72,13 @@ void DnsForwarder::set_fallback(Turn& turn) {
   const auto of_host = upstream(turn, {});
   if (!of_host) return;
   world::SetDnsFallback fallback{config_.dns.domain, config_.alloc_dir, config_.dns.allow_from, {*of_host}};
+  fallback.ttl = config_.dns.ttl;
+  fallback.acl_enabled = config_.dns.acl_enabled;
   for (const auto& [mark, owner] : owners_) {
-    if (!owner.may_forward) continue;
     const world::DnsUpstream to = upstream(turn, owner).value_or(*of_host);
     const auto place = std::ranges::find(fallback.upstreams, to) - fallback.upstreams.begin();
     if (place == std::ssize(fallback.upstreams)) fallback.upstreams.push_back(to);
-    fallback.senders[mark] = {owner.alloc_id, static_cast<std::uint32_t>(place)};
+    fallback.senders[mark] = {owner.alloc_id, static_cast<std::uint32_t>(place), owner.namespace_, owner.may_forward};
   }
   turn.out.emplace_back(std::move(fallback));
 }

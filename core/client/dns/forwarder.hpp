@@ -1,5 +1,5 @@
 // Forwards queries for names outside the cluster's domain to the servers that their sender would otherwise ask. It has
-// no cache. It also tells the shell how to go on with that when the agent has stopped.
+// no cache. It also tells the standby (standby.hpp) who the senders are.
 #pragma once
 
 #include <cstdint>

@@ -25,6 +25,10 @@ Address default_dns_address(const model::Node& node, const world::HostFingerprin
   return address;
 }
 
+void inherit_dns_copy(Turn& turn, const world::DnsListening& listening) {
+  if (!listening.services.empty()) turn.tell(DnsCopyInherited{listening.services});
+}
+
 }  // namespace
 
 void DnsListeners::on(Turn& turn, const HostKnown& known) {
@@ -40,9 +44,11 @@ void DnsListeners::on(Turn& turn, const ClientStarted&) {
 }
 
 void DnsListeners::listen_on_host(Turn& turn) {
-  send<world::DnsListening>(
-      turn, calls_, world::ListenDns{{}, "", "", address_}, "the DNS server to listen",
-      [this](Turn& next, const world::DnsListening& listening) { on_host(next, listening.error); });
+  send<world::DnsListening>(turn, calls_, world::ListenDns{{}, "", "", address_}, "the DNS server to listen",
+                            [this](Turn& next, const world::DnsListening& listening) {
+                              inherit_dns_copy(next, listening);
+                              on_host(next, listening.error);
+                            });
 }
 
 void DnsListeners::on_host(Turn& turn, const std::string& error) {
@@ -88,6 +94,7 @@ void DnsListeners::listen(Turn& turn, const std::string& alloc_id, const Group& 
       world::ListenDns{{}, alloc_id, group.network_namespace, dns_address(group_dns_ip, standard_dns_port)},
       "the DNS server to listen for allocation " + alloc_id,
       [this, alloc_id](Turn& next, const world::DnsListening& listening) {
+        inherit_dns_copy(next, listening);
         const auto found = groups_.find(alloc_id);
         if (listening.error.empty() || found == groups_.end()) return;
         found->second.needs_retry = true;

@@ -12,7 +12,6 @@
 namespace core::client {
 namespace {
 
-constexpr Duration dns_read_wait = 60s;
 constexpr Duration dns_read_timeout = 10s;  // in addition to the wait
 constexpr Duration dns_sign_retry = 2s;
 constexpr Duration dns_warning_interval = 1min;
@@ -27,16 +26,21 @@ boost::json::value dns_reply_json(const wire::rpc::Body& body) {
 }  // namespace
 
 void DnsReads::get(Turn& turn, const std::string& path, const std::string& namespace_, std::uint64_t index, Then then) {
+  get(turn, path, namespace_, index, default_wait, std::move(then));
+}
+
+void DnsReads::get(Turn& turn, const std::string& path, const std::string& namespace_, std::uint64_t index,
+                   Duration wait, Then then) {
   check(is_ready(), "a DNS read needs a server, and with ACLs an identity");
   wire::rpc::ApiForward request;
   request.method = "GET";
-  request.target = fmt::format("{}?namespace={}&serving=true&index={}&wait={}s", path, base::url_escaped(namespace_),
-                               index, dns_read_wait / 1s);
+  request.target = fmt::format("{}?namespace={}&serving=true&last_known=true&index={}&wait={}s", path,
+                               base::url_escaped(namespace_), index, wait / 1s);
   if (!token_.empty()) request.headers["x-nomad-token"] = token_;
   const std::uint64_t id = ++last_read_;
   const parts::Ticket ticket =
       link_.send(turn, calls_, std::move(request),
-                 {"a server to list services for DNS", dns_read_timeout + (index == 0 ? Duration{} : dns_read_wait)},
+                 {"a server to list services for DNS", dns_read_timeout + (index == 0 ? Duration{} : wait)},
                  [this, id](Turn& next, const wire::rpc::Body& body) {
                    open_.extract(id).mapped().then(next, result_of(next, body));
                  });

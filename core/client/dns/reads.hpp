@@ -33,6 +33,10 @@ class DnsReads {
   bool renews_identity() const { return signing_.has_open() || deadline() != Instant::never(); }
   /// Reads what serves at `path`. Unless `index` is 0, the servers wait for a change after it. Requires is_ready().
   void get(Turn& turn, const std::string& path, const std::string& namespace_, std::uint64_t index, Then then);
+  /// The same, but the servers answer after `wait` even without a change.
+  void get(Turn& turn, const std::string& path, const std::string& namespace_, std::uint64_t index, Duration wait,
+           Then then);
+  static constexpr Duration default_wait = 60s;
 
   using Hooks = parts::Hooks<parts::Timer, AllocChanged, HeartbeatAnswered>;
   void on(Turn& turn, const AllocChanged& changed);

@@ -1,8 +1,9 @@
 #include "core/client/dns/server.hpp"
-#include "core/model/namespace.hpp"
 
 #include <algorithm>
 #include <utility>
+
+#include "core/client/dns/answers.hpp"
 
 namespace core::client {
 namespace {
@@ -24,33 +25,20 @@ void DnsServer::serve(Turn& turn, const world::DnsQueried& query, Instant since)
   if (asker.alloc == nullptr && askers_.may_be_new_task(query) &&
       hold(since + dns_sender_delay, max_held_for_unknown_senders))
     return;
-  DnsName name = parse_dns_name(query.labels, settings_.domain);
-  const bool is_ours = name.kind != DnsName::Kind::outside;
-  if (!is_ours && asker.may_forward)
+  const DnsRights rights{asker.may_resolve, asker.may_forward};
+  const DnsName name = queried_dns_name(query, settings_, asker.alloc != nullptr ? asker.alloc->namespace_ : "");
+  if (is_forwarded(name, rights))
     return forwarder_.forward(turn, query, asker.owner != nullptr ? *asker.owner : DnsOwner{});
-  world::AnswerDns answer{.query = {}, .code = world::DnsCode::refused};
-  if (is_ours && asker.may_resolve) {
-    DnsCatalog::Found found;
-    if (name.kind == DnsName::Kind::service && askers_.has_started()) {
-      if (name.namespace_.empty())
-        name.namespace_ = asker.alloc != nullptr ? asker.alloc->namespace_ : std::string(model::default_namespace);
-      found = catalog_.find(turn.now.instant, name.namespace_, name.service);
-      if (hold(found.wait_until, max_held_dns_queries)) return;
-    }
-    answer = records_for(turn, name, query.type, std::move(found));
+  KnownDnsInstances instances;
+  if (needs_instances(name, rights) && askers_.has_started()) {
+    DnsCatalog::Found found = catalog_.find(turn.now.instant, name.namespace_, name.service);
+    if (hold(found.wait_until, max_held_dns_queries)) return;
+    if (found.is_known) instances = std::move(found.instances);
+    if (found.is_known && found.is_stale) ++stale_answers_;
   }
-  answer.query = query.query;
-  answer.ttl_seconds = static_cast<std::uint32_t>(settings_.ttl / 1s);
-  answer.recursion_available = asker.may_forward;
+  world::AnswerDns answer = answer_dns_query(query, name, rights, std::move(instances), settings_, turn.rng);
   ++answers_.at(static_cast<std::size_t>(answer.code));
   turn.out.emplace_back(std::move(answer));
-}
-
-world::AnswerDns DnsServer::records_for(Turn& turn, const DnsName& name, std::uint16_t type, DnsCatalog::Found found) {
-  if (name.kind == DnsName::Kind::service && !found.is_known)
-    return {.query = {}, .code = world::DnsCode::server_failure};
-  if (found.is_stale) ++stale_answers_;
-  return dns_records(name, type, std::move(found.instances), settings_.domain, turn.rng);
 }
 
 void DnsServer::wake(Turn& turn) {

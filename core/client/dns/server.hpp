@@ -37,7 +37,6 @@ class DnsServer {
   };
   std::uint64_t version() const { return askers_.version() + catalog_.version(); }
   void serve(Turn& turn, const world::DnsQueried& query, Instant since);
-  world::AnswerDns records_for(Turn& turn, const DnsName& name, std::uint16_t type, DnsCatalog::Found found);
 
   const DnsSettings& settings_;
   const DnsAskers& askers_;

@@ -109,6 +109,10 @@ world::AnswerDns dns_records(const DnsName& name, std::uint16_t type, std::vecto
   });
   if (!name.tag.empty())
     std::erase_if(instances, [&](const DnsInstance* one) { return std::ranges::count(one->tags, name.tag) == 0; });
+  if (!instances.empty()) {
+    const std::uint8_t best = std::ranges::min(instances, {}, &DnsInstance::fallback)->fallback;
+    std::erase_if(instances, [&](const DnsInstance* one) { return one->fallback != best; });
+  }
   if (name.kind == DnsName::Kind::missing || (name.kind == DnsName::Kind::service && instances.empty() && !is_branch))
     out.code = world::DnsCode::no_such_name;
   if (name.kind == DnsName::Kind::apex && type == world::dns_type::soa) out.answers.push_back({domain, type});

@@ -20,6 +20,9 @@ struct DnsInstance {
   std::string host;               // as registered: an IP address or a host name
   Address address;                // `ip` is empty for a host name
   std::vector<std::string> tags;  // in lower case
+  /// An answer has only the instances with the lowest value: 0 serves, 1 is in doubt, and 2 is the last known one.
+  std::uint8_t fallback = 0;
+  static constexpr std::uint8_t last_known = 2;
   friend bool operator==(const DnsInstance&, const DnsInstance&) = default;
 };
 

@@ -1,12 +1,14 @@
 #include "simulator/rules/tasks/dns_answers.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "core/describe/text.hpp"
 #include "core/model/machine_warnings.hpp"
+#include "core/model/stop_reason.hpp"
 #include "core/model/unresponsive.hpp"
 #include "core/world/dns_relay.hpp"
 #include "simulator/rules/jobs/rows.hpp"
@@ -46,18 +48,55 @@ std::optional<Violation> DnsAnswers::server_handled(const Handled& /*step*/) {
   return std::nullopt;
 }
 
+// Returns the flags of an instance that an answer may name, or nullopt for any other.
+std::optional<DnsAnswers::Period> DnsAnswers::standing_of(const core::model::Allocation& alloc,
+                                                          const core::model::ServiceInstance& instance) const {
+  using core::model::ClientStatus;
+  const auto node = committed_.node(alloc.node_id);
+  if (instance.deleted || node == nullptr || core::model::presence_of(*node) == core::model::Presence::shut_down)
+    return std::nullopt;
+  const auto is_listed = promises::is_reported_listed(committed_, alloc, instance.name);
+  if (is_listed != false) return Period{.from = {}, .is_avoided = !is_listed || core::model::is_unresponsive(*node)};
+  const bool is_away =
+      node->status == core::model::NodeStatus::down || node->status == core::model::NodeStatus::disconnected;
+  const bool may_run = alloc.client_status == ClientStatus::lost ? is_away
+                       : alloc.client_status == ClientStatus::running
+                           ? is_away && !alloc.server_terminal()
+                           : alloc.client_status == ClientStatus::unknown && (is_away || !alloc.server_terminal());
+  const auto job = committed_.job(alloc.namespace_, alloc.job_id);
+  if (!may_run || job == nullptr || job->stop) return std::nullopt;
+  Period out{.from = {}, .is_avoided = true, .is_last_known = true};
+  const auto is_running = [](const auto& task) { return task.second.state == core::model::TaskRunState::running; };
+  out.is_optional = job->version != alloc.job->version || alloc.tasks_stopping || !alloc.unhealthy_checks.empty() ||
+                    !std::ranges::all_of(alloc.task_states, is_running);
+  for (const core::model::Allocation* last = &alloc; true;) {
+    if (last->server_terminal() && core::model::stop_reason(*last) != core::model::StopReason::node_lost)
+      out.is_optional = true;
+    if (last->next_allocation.empty()) return out;
+    const auto next = committed_.alloc(last->next_allocation);
+    const bool may_have_reconnected = !last->terminal() && (next == nullptr || next->server_terminal());
+    if (next == nullptr && !may_have_reconnected) return std::nullopt;
+    if (have_served_.contains({last->next_allocation, instance.name}) && !may_have_reconnected) return std::nullopt;
+    const auto has_started = [](const auto& task) { return task.second.started_at != core::WallTime{}; };
+    if (may_have_reconnected || std::ranges::any_of(next->task_states, has_started)) out.is_optional = true;
+    if (may_have_reconnected) return out;
+    last = next.get();
+  }
+}
+
 void DnsAnswers::read_state() {
-  const std::uint64_t index =
-      committed_.table_index(core::state::Table::allocs) + committed_.table_index(core::state::Table::nodes);
+  using core::state::Table;
+  const std::uint64_t index = committed_.table_index(Table::allocs) + committed_.table_index(Table::nodes) +
+                              committed_.table_index(Table::jobs);
   if (std::exchange(read_index_, index) == index) return;
   const TrueTime now = cluster_.world().now();
   for (auto& [name, instances] : services_)
     for (auto& [instance, period] : instances) period.to = std::min(period.to, now);
   committed_.allocs("", [&](const promises::Alloc& alloc) {
     for (const core::model::ServiceInstance& instance : alloc->services) {
-      const auto is_listed = promises::is_reported_listed(committed_, *alloc, instance.name);
-      if (is_listed == false) continue;
-      const bool is_avoided = !is_listed || core::model::is_unresponsive(*committed_.node(alloc->node_id));
+      const std::optional<Period> standing = standing_of(*alloc, instance);
+      if (!standing) continue;
+      if (!standing->is_avoided) have_served_.emplace(alloc->id, instance.name);
       const std::string host = instance.address.contains(':') ? '[' + instance.address + ']' : instance.address;
       const core::Address address{core::Address::parse(host + ":1").value_or(core::Address{}).ip,
                                   static_cast<std::uint16_t>(instance.port)};
@@ -65,9 +104,12 @@ void DnsAnswers::read_state() {
       tags.emplace_back();
       for (const std::string& tag : tags) {
         Instances& known = services_[{dns_folded(alloc->namespace_), dns_folded(instance.name), dns_folded(tag)}];
-        Period& period = known.try_emplace({address, alloc->id}, Period{now}).first->second;
-        period = {.from = period.to < now || (period.is_avoided && !is_avoided) ? now : period.from,
-                  .is_avoided = is_avoided};
+        const auto entry = known.try_emplace({address, alloc->id}, Period{now}).first;
+        const Period before = std::exchange(entry->second, *standing);
+        const bool begins = before.to < now || (before.is_avoided && !standing->is_avoided) ||
+                            (before.is_optional && !standing->is_optional);
+        entry->second.from = begins ? now : before.from;
+        entry->second.is_first = before.is_first && !begins;
       }
     }
     return true;
@@ -80,6 +122,7 @@ DnsAnswers::Client& DnsAnswers::client_of(NodeId node) {
   if (std::exchange(client.life, life) != life) {
     client.open.clear();
     client.host_listen = {};
+    client.has_listened = false;
   }
   return client;
 }
@@ -89,6 +132,10 @@ Rule::Wrong DnsAnswers::judge_listening(const Handled& step) {
   Client& client = client_of(step.node);
   const auto* const result = core::base::get_if<core::world::DnsListening>(&step.event);
   const bool is_of_host = result != nullptr && result->token == client.host_listen;
+  if (result != nullptr && !std::exchange(client.has_listened, true)) {
+    client.served.clear();
+    if (result->services.empty()) client.named.clear();
+  }
   for (const core::world::Effect& effect : step.effects)
     if (const auto* const listen = core::base::get_if<core::world::ListenDns>(&effect);
         listen && listen->alloc_id.empty())
@@ -148,6 +195,9 @@ std::optional<Violation> DnsAnswers::client_handled(const Handled& step) {
                        fmt::format("{} is asked for {} and {}", cluster_.name(step.node),
                                    fmt::join(query.event.labels, "."), *wrong),
                        step.node};
+    if (const auto& tasks = cluster_.world().host(step.node).tasks();
+        !is_refused && query.task && tasks.contains(*query.task) && tasks.at(*query.task).runs_since <= query.at)
+      clients_.at(step.node).served[*query.task] = tasks.at(*query.task).runs_since;
     if (answer != nullptr)
       open.erase(found);
     else
@@ -171,6 +221,8 @@ Rule::Wrong DnsAnswers::judge_rights(NodeId node, const Query& query, bool is_re
     return is_refused ? Wrong{} : "forwards it for a group without a network";
   const auto& tasks = cluster_.world().host(node).tasks();
   const auto task = tasks.find(*query.task);
+  if (is_refused && !cluster_.world().is_up(node))
+    return fmt::format("refuses task {} of {}, which the agent has served", query.task->task, asker->name);
   if (is_refused && task != tasks.end() && !task->second.ended && known_.is_undisturbed(node, {}) &&
       task->second.runs_since + task->second.life.starts_in <= query.at)
     return fmt::format("refuses task {} of {}", query.task->task, asker->name);
@@ -199,6 +251,80 @@ std::optional<bool> DnsAnswers::serves(const std::string& alloc_id, const std::s
   return alloc != nullptr ? known_.serves(*alloc, service, dns_lag) : std::nullopt;
 }
 
+Rule::Wrong DnsAnswers::judge_named(NodeId node, const Query& query, const core::world::AnswerDns& answer,
+                                    const Instances& instances, bool is_current) {
+  const TrueTime recently = cluster_.world().now() - dns_lag;
+  const bool has_better = std::ranges::any_of(instances, [&](const auto& one) {
+    return one.second.to == TrueTime::never() && !one.second.is_avoided && one.second.from < recently;
+  });
+  for (const core::world::DnsRecord& record : answer.answers) {
+    const auto is_named = [&](const auto& one) { return dns_record_names(record, one.first.first); };
+    const auto is_fresh = [&](const auto& one) {
+      if (!is_named(one) || one.second.to < recently) return false;
+      return one.second.is_last_known ? !has_better : serves(one.first.second, std::get<1>(*query.name)).value_or(true);
+    };
+    const auto named = std::ranges::find_if(instances, is_named);
+    if (judged(named == instances.end()))
+      return fmt::format("names {}, which never served under that name", record.address.text());
+    if (is_current && std::ranges::none_of(instances, is_fresh))
+      return fmt::format("names {}, which stopped serving too long ago", record.address.text());
+    if (is_current) coverage_.reached("a DNS answer named an instance");
+    if (!cluster_.world().is_up(node)) coverage_.reached("a DNS standby named an instance");
+    if (std::ranges::count_if(instances, is_named) > 1 || named->second.to != TrueTime::never()) continue;
+    if (named->second.is_last_known) coverage_.reached("a DNS answer named a last known instance");
+    if (cluster_.world().is_up(node)) clients_.at(node).named[*query.name] = named->first;
+  }
+  return std::nullopt;
+}
+
+// Asks as the tasks that the agent has served, and as another process on the host.
+Rule::Wrong DnsAnswers::judge_standby(NodeId node) {
+  const io_sim::World& world = cluster_.world();
+  const io_sim::Host& host = world.host(node);
+  const Client& client = clients_.at(node);
+  std::vector<DnsRoute> routes;
+  for (const auto& [key, started_at] : client.served)
+    if (host.tasks().contains(key) && host.tasks().at(key).runs_since == started_at)
+      if (auto route = dns_route(world, node, key)) routes.push_back(std::move(*route));
+  DnsRoute of_login{world.address(node, 53), {}};
+  of_login.query.from = world.address(node, 0);
+  of_login.query.is_local = true;
+  of_login.query.cgroup = login_cgroup;
+  routes.push_back(std::move(of_login));
+  for (const DnsRoute& route : routes) {
+    if (!host.dns().has_standby(route.to, route.query.alloc_id)) continue;
+    if (const Wrong wrong = judge_standby_answer(node, route.query, std::nullopt)) return wrong;
+    for (const auto& [name, instance] : client.named)
+      if (const Wrong wrong = judge_standby_answer(node, route.query, name)) return wrong;
+  }
+  return std::nullopt;
+}
+
+Rule::Wrong DnsAnswers::judge_standby_answer(NodeId node, core::world::DnsQueried event,
+                                             const std::optional<Name>& name) {
+  event.query = core::world::DnsQueryId{++standby_queries_};
+  event.type = core::world::dns_type::srv;
+  event.labels = {"example", "test"};
+  if (name) {
+    const auto task = understand(node, event).task;
+    const auto asker = task ? committed_.alloc(task->alloc_id) : nullptr;
+    const auto& [namespace_, service, tag] = *name;
+    event.labels = {service, "service"};
+    if (!tag.empty()) event.labels.insert(event.labels.begin(), tag);
+    if (asker == nullptr || dns_folded(asker->namespace_) != namespace_) event.labels.push_back(namespace_);
+    for (const auto label : cluster_.plan(node).config->client.dns.domain | std::views::split('.'))
+      if (!label.empty()) event.labels.emplace_back(label.begin(), label.end());
+  }
+  const Query query = understand(node, event);
+  const auto answer = cluster_.world().host(node).dns().standby_answer(event);
+  const bool is_refused = answer && answer->code == core::world::DnsCode::refused;
+  Wrong wrong = judge_rights(node, query, is_refused);
+  if (!wrong && name && !is_refused) wrong = answer ? judge_records(node, query, *answer) : "forwards it";
+  if (!wrong) return std::nullopt;
+  return fmt::format("the standby of {} is asked for {} and {}", cluster_.name(node), fmt::join(event.labels, "."),
+                     *wrong);
+}
+
 Rule::Wrong DnsAnswers::judge_records(NodeId node, const Query& query, const core::world::AnswerDns& answer) {
   const std::string& namespace_ = std::get<0>(*query.name);
   if (namespace_.empty()) return std::nullopt;
@@ -208,25 +334,25 @@ Rule::Wrong DnsAnswers::judge_records(NodeId node, const Query& query, const cor
   const TrueTime recently = cluster_.world().now() - dns_lag;
   const bool is_current = is_connected(node, dns_lag);
   if (is_current && answer.code == core::world::DnsCode::server_failure) return "fails, although the servers respond";
-  for (const core::world::DnsRecord& record : answer.answers) {
-    const auto is_named = [&](const auto& one) { return dns_record_names(record, one.first.first); };
-    const auto is_fresh = [&](const auto& one) {
-      return is_named(one) && one.second.to >= recently &&
-             serves(one.first.second, std::get<1>(*query.name)).value_or(true);
-    };
-    if (judged(std::ranges::none_of(instances, is_named)))
-      return fmt::format("names {}, which never served under that name", record.address.text());
-    if (is_current && std::ranges::none_of(instances, is_fresh))
-      return fmt::format("names {}, which stopped serving too long ago", record.address.text());
-    if (is_current) coverage_.reached("a DNS answer named an instance");
+  Client& client = clients_.at(node);
+  const bool is_up = cluster_.world().is_up(node);
+  // What a client has named once stays in its copy, even if it was never written to the disk.
+  if (const auto named = client.named.find(*query.name); named != client.named.end()) {
+    const Period& period = instances.at(named->second);
+    if (period.to == TrueTime::never() && period.is_first && !period.is_optional &&
+        judged(answer.code != core::world::DnsCode::no_error))
+      return fmt::format("answers {}, although it has named {}, which is still listed",
+                         core::describe::text_of(answer.code), named->second.first.text());
   }
-  const Client& client = clients_.at(node);
-  const core::client::Client& running = *cluster_.agent(node)->client();
-  const bool has_copy = running.has_started() && running.node().id == client.node_id &&
+  if (const Wrong wrong = judge_named(node, query, answer, instances, is_current)) return wrong;
+  const core::client::Client* const running = is_up ? cluster_.agent(node)->client() : nullptr;
+  const bool has_copy = running != nullptr && running->has_started() && running->node().id == client.node_id &&
                         (!cluster_.plan(node).config->acl.enabled || namespace_ == "default");
   if (!is_current && !has_copy) return std::nullopt;
   for (const auto& [instance, period] : instances) {
-    if (period.to != TrueTime::never() || period.from >= (is_current ? recently : client.has_copy_of)) continue;
+    if (period.to != TrueTime::never() || period.is_optional ||
+        period.from >= (is_current ? recently : client.has_copy_of))
+      continue;
     const core::Address& address = instance.first;
     const bool has_record = query.event.type == core::world::dns_type::srv ||
                             address.ip.size() == (query.event.type == core::world::dns_type::a ? 4U : 16U);
@@ -247,6 +373,8 @@ Rule::Wrong DnsAnswers::at_intervals(const Round& round) {
   for (const auto& entry : clients_) {
     const NodeId node = entry.first;
     Client& client = client_of(node);
+    if (!world.is_up(node))
+      if (const Wrong wrong = judge_standby(node)) return wrong;
     if (!known_.is_undisturbed(node, {})) continue;
     if (is_connected(node, copy_time)) {
       client.node_id = cluster_.agent(node)->client()->node().id;

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "core/client/dns/resolver_settings.hpp"
+#include "core/client/dns/standby.hpp"
 #include "core/world/dns_relay.hpp"
 #include "tests/core/client/rig.hpp"
 
@@ -30,7 +31,11 @@ class ClientDns : public testing::Test {
       if (const auto* const answer = core::base::get_if<core::world::AnswerDns>(&effect)) answers.push_back(*answer);
       if (const auto* const forward = core::base::get_if<core::world::ForwardDns>(&effect))
         forwards.push_back(*forward);
-      return false;
+      if (const auto* const fallback = core::base::get_if<core::world::SetDnsFallback>(&effect)) standby.on(*fallback);
+      if (const auto* const update = core::base::get_if<core::world::UpdateDnsCopy>(&effect)) standby.on(*update);
+      const auto* const listen = core::base::get_if<core::world::ListenDns>(&effect);
+      if (listen != nullptr) listening = listen->token;
+      return listen != nullptr;
     };
     rig.run(std::chrono::seconds(1));
     rig.place("a");
@@ -45,7 +50,15 @@ class ClientDns : public testing::Test {
     rig.run(std::chrono::microseconds(100));
   }
 
+  core::world::AnswerDns ask_standby(Labels labels) {
+    core::Rng rng;
+    return std::get<core::world::AnswerDns>(
+        standby.decide({++last, "", {}, true, "/nomad.slice/a.t.scope", std::move(labels)}, rng));
+  }
+
   Rig rig{config()};
+  core::client::DnsStandby standby;
+  core::world::WorkToken listening;
   core::world::DnsQueryId last;
   std::vector<core::world::AnswerDns> answers;
   std::vector<core::world::ForwardDns> forwards;
@@ -80,6 +93,43 @@ TEST_F(ClientDns, RandomNamesAreLimitedAndForgottenAndKnownOnesStillResolve) {
   rig.run(std::chrono::seconds(1));
   EXPECT_EQ(answers.back().answers.size(), 2U);
   EXPECT_EQ(rig.client_->dns_counts().stale_answers, 1U);
+}
+
+TEST_F(ClientDns, TheStandbyAndTheNextAgentAnswerAtOnceFromACopyThatWasNeverStored) {
+  const Labels web{"web", "service", "default", "lan", "test"};
+  rig.disk_error_ = "no space left on device";
+  ask(web);
+  EXPECT_EQ(ask_standby(web).answers.size(), 2U);
+  EXPECT_EQ(ask_standby({"db", "service", "lan", "test"}).code, Code::server_failure);
+  const std::string copy = std::exchange(standby, {}).services();
+  rig.crash();
+  rig.disk_error_.clear();
+  rig.server_silent_ = true;
+  rig.boot();
+  rig.run(std::chrono::milliseconds(100));
+  rig.tell(core::world::DnsListening{listening, "", copy});
+  ask(web);
+  ASSERT_EQ(answers.size(), 2U);
+  EXPECT_EQ(answers.back().answers.size(), 2U);
+  EXPECT_EQ(standby.services(), copy) << "the new agent's standby has it too";
+}
+
+TEST_F(ClientDns, ALastKnownInstanceIsNamedOnlyForATagThatNoOtherHas) {
+  rig.api_body_ = R"([{"Address": "10.1.0.1", "Port": 80, "Tags": ["primary"], "Fallback": 2},
+                      {"Address": "10.1.0.2", "Port": 80}])";
+  for (const auto& [labels, address] :
+       {std::pair(Labels{"db", "service", "default", "lan", "test"}, "10.1.0.2"),
+        std::pair(Labels{"primary", "db", "service", "default", "lan", "test"}, "10.1.0.1")}) {
+    ask(labels);
+    for (const auto& answer : {answers.back(), ask_standby(labels)}) {
+      ASSERT_EQ(answer.answers.size(), 1U);
+      EXPECT_EQ(answer.answers.front().address.ip_text(), address);
+    }
+  }
+  rig.run(std::chrono::seconds(1));
+  EXPECT_TRUE(std::ranges::any_of(rig.calls<core::wire::rpc::ApiForward>(), [](const auto& call) {
+    return call.second.target.starts_with("/v1/service/db?") && call.second.target.ends_with("&wait=1s");
+  })) << "the servers do not wake the watch when its job is stopped";
 }
 
 TEST_F(ClientDns, OneAllocationCannotUseUpForwarding) {

@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import shutil
+import signal
 import socket
 import struct
 import subprocess
@@ -196,14 +197,64 @@ client {{
         self.client.crash()
         dns_host.write_stub_file()
         for mode in folders:
+            resolves(mode, "web.service.nomad", "10.1.0.1")
             resolves(mode, "example.test", OUTSIDE)
-        self.assertIn("SERVFAIL", dig("web.service.nomad"))
+        self.assertIn("SERVFAIL", dig("unknown.service.nomad"))
         self.assertIn("REFUSED", dig("example.test"))
+        second.kill()  # so that the next agent has only the disk
+        wait_until(lambda: not second.lives(), "the standby has ended")
         self.client.start().answers()
         for mode in folders:
             resolves(mode, "web.service.nomad", "10.1.0.1")
         self.assertIn("SERVFAIL", dig("unknown.service.nomad"))
-        wait_until(lambda: not second.lives(), "the standby has handed its sockets over")
+
+    def test_no_look_up_fails_while_the_agent_restarts_without_a_stored_copy(self) -> None:
+        self.begin(more="acl {\n enabled = true\n}\n")
+        self.server.nomad("namespace", "apply", "team")
+        # The tags make the copy larger than one message between the agent and its standby.
+        tags = f"tags = {json.dumps([f'{number:060}' for number in range(200)])}"
+        loop = f"while sleep 0.02; do dig @{ADDRESS} +tries=1 +time=60 +short web.service.nomad | grep . || echo failed; done >> found"
+        self.run_job(self.server, "own", script=loop, more='namespace = "team"', group=PORT + service("web", "10.3.0.1", tags))
+        own = wait_until(lambda: self.server.read("/v1/allocations?namespace=team"), "the job is placed")[0]
+        found = pathlib.Path(self.client.data, "alloc", own["ID"], "main", "found")
+
+        def resolves_again() -> None:
+            count = wait_until(lambda: found.read_text().count("10.3.0.1"), "the task has resolved its service")
+            wait_until(lambda: found.read_text().count("10.3.0.1") > count + 5, "the task goes on resolving")
+
+        resolves_again()
+        before = len(found.read_text().splitlines())
+        self.server.crash()
+        for _ in range(2):
+            standby, = standbys()
+            self.client.signal(signal.SIGTERM)
+            self.client.ended()
+            pathlib.Path(self.client.data, "client", "dns-services").unlink(missing_ok=True)
+            resolves_again()
+            self.assertIn("REFUSED", dig("web.service.nomad"))
+            self.client.start()
+            wait_until(lambda: not standby.lives(), "the standby has handed its sockets over")
+            resolves_again()
+        self.assertEqual(set(found.read_text().splitlines()[before:]), {"10.3.0.1"})
+
+    def test_the_last_instance_keeps_its_name_while_its_node_is_down(self) -> None:
+        self.begin()
+        other = self.agent("other", f'client {{\n enabled = true\n servers = ["127.0.0.1:{self.server.rpc}"]\n}}\n')
+        other.start().answers()
+        self.server.node_is("other", "ready")
+        there = 'constraint {\n attribute = "${node.unique.name}"\n value = "other"\n}\n'
+        self.offer("db", there + service("db", "10.1.0.2"))
+        wait_until(lambda: short("db.service.nomad") == ["10.1.0.2"], "the instance is named")
+        other.crash()
+        wait_until(lambda: self.server.read("/v1/service/db") == [], "the servers have given it up", timeout=120)
+        self.client.crash()
+        for standby in standbys():
+            standby.kill()
+        pathlib.Path(self.client.data, "client", "dns-services").unlink(missing_ok=True)
+        self.client.start().answers()
+        wait_until(lambda: short("db.service.nomad") == ["10.1.0.2"], "even a client without a copy names it")
+        self.server.nomad("job", "stop", "-detach", "db")
+        wait_until(lambda: "NXDOMAIN" in dig("db.service.nomad"), "the name has ended with its job")
 
     def test_a_task_can_neither_see_nor_take_the_handover(self) -> None:
         with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as squatter:

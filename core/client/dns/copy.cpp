@@ -1,0 +1,69 @@
+#include "core/client/dns/copy.hpp"
+
+#include <utility>
+
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "core/describe/loose_json.hpp"
+
+namespace core::client {
+namespace {
+
+std::string copied_text(const boost::json::value& value) {
+  return value.is_string() ? std::string(value.get_string()) : "";
+}
+
+const boost::json::array& copied_items(const boost::json::value& value) {
+  static const boost::json::array none;
+  return value.is_array() ? value.get_array() : none;
+}
+
+}  // namespace
+
+std::string folded_dns_service(const std::string& namespace_, const std::string& name) {
+  return dns_lower(namespace_ + '/' + name);
+}
+
+std::vector<DnsInstance> decode_dns_instances(const boost::json::array& rows) {
+  std::vector<DnsInstance> out;
+  for (const boost::json::value& row : rows) {
+    DnsInstance& instance = out.emplace_back();
+    boost::system::error_code missing;
+    instance.host = copied_text(describe::LooseJson(row, "Address").value());
+    instance.address =
+        dns_address(instance.host, describe::LooseJson(row, "Port").value().to_number<std::uint16_t>(missing));
+    instance.fallback = describe::LooseJson(row, "Fallback").value().to_number<std::uint8_t>(missing);
+    for (const boost::json::value& tag : copied_items(describe::LooseJson(row, "Tags").value()))
+      instance.tags.push_back(dns_lower(copied_text(tag)));
+  }
+  return out;
+}
+
+std::vector<DnsService> decode_dns_services(std::string_view text) {
+  const boost::json::value rows = describe::parse_or_null(text);
+  std::vector<DnsService> out;
+  for (const boost::json::value& row : copied_items(rows))
+    out.push_back({copied_text(describe::LooseJson(row, "Namespace").value()),
+                   copied_text(describe::LooseJson(row, "ServiceName").value()),
+                   decode_dns_instances(copied_items(describe::LooseJson(row, "Instances").value()))});
+  return out;
+}
+
+std::string encode_dns_services(const std::vector<DnsService>& services) {
+  boost::json::array rows;
+  for (const DnsService& service : services) {
+    boost::json::array instances;
+    for (const DnsInstance& one : service.instances) {
+      instances.push_back(boost::json::object{{"Address", one.host},
+                                              {"Port", one.address.port},
+                                              {"Tags", boost::json::array(one.tags.begin(), one.tags.end())}});
+      if (one.fallback != 0) instances.back().get_object()["Fallback"] = one.fallback;
+    }
+    rows.push_back(boost::json::object{
+        {"Namespace", service.namespace_}, {"ServiceName", service.name}, {"Instances", std::move(instances)}});
+  }
+  return boost::json::serialize(rows);
+}
+
+}  // namespace core::client

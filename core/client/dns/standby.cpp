@@ -1,0 +1,54 @@
+#include "core/client/dns/standby.hpp"
+
+#include "core/world/dns_relay.hpp"
+
+namespace core::client {
+
+void DnsStandby::on(world::SetDnsFallback fallback) {
+  fallback_ = std::move(fallback);
+  settings_ = {.domain = fallback_.domain,
+               .ttl = fallback_.ttl,
+               .allow_from = fallback_.allow_from,
+               .acl_enabled = fallback_.acl_enabled};
+  allowed_ = allowed_dns_subnets(settings_);
+}
+
+void DnsStandby::on(const world::UpdateDnsCopy& update) {
+  for (DnsService& service : decode_dns_services(update.services)) {
+    const auto spellings = services_.try_emplace(folded_dns_service(service.namespace_, service.name)).first;
+    if (service.instances.empty())
+      spellings->second.erase({service.namespace_, service.name});
+    else
+      spellings->second[{service.namespace_, service.name}] = std::move(service.instances);
+    if (spellings->second.empty()) services_.erase(spellings);
+  }
+}
+
+KnownDnsInstances DnsStandby::find(const DnsName& name) const {
+  const auto found = services_.find(folded_dns_service(name.namespace_, name.service));
+  if (found == services_.end()) return std::nullopt;
+  std::vector<const DnsInstance*> out;
+  for (const auto& [spelling, instances] : found->second)
+    for (const DnsInstance& instance : instances) out.push_back(&instance);
+  return out;
+}
+
+std::variant<world::AnswerDns, DnsStandby::Forward> DnsStandby::decide(const world::DnsQueried& query, Rng& rng) const {
+  const world::DnsSender* const task = world::find_dns_sender(fallback_.senders, query);
+  const world::DnsSender sender = task != nullptr ? *task : world::DnsSender{};
+  const DnsRights rights =
+      task != nullptr ? DnsRights{true, task->may_forward} : rights_of_dns_stranger(query, settings_, allowed_);
+  const DnsName name = queried_dns_name(query, settings_, sender.namespace_);
+  if (is_forwarded(name, rights)) return Forward{sender.alloc_id, fallback_.upstreams.at(sender.upstream)};
+  return answer_dns_query(query, name, rights, needs_instances(name, rights) ? find(name) : std::nullopt, settings_,
+                          rng);
+}
+
+std::string DnsStandby::services() const {
+  std::vector<DnsService> all;
+  for (const auto& [folded, spellings] : services_)
+    for (const auto& [spelling, instances] : spellings) all.push_back({spelling.first, spelling.second, instances});
+  return encode_dns_services(all);
+}
+
+}  // namespace core::client
