@@ -10,6 +10,9 @@ workload:
   from: 20s
   types: [service, service, service, system]
   with: [health]
+visitors:
+  names: {service: "gen-*", via: dns, every: 1s}
+  files: {service: "gen-*", via: template}
 nemeses:
   - {rate: 2/m, crash: 1 random client, for: 100ms..15s, from: 40s}
   - {rate: 1/m, stop_agent: 1 random client, for: 2s..40s, from: 40s}

@@ -10,6 +10,8 @@ workload:
   types: [service, service, system, batch]
   with: [health]
   without: [cut, new_leader]
+visitors:
+  names: {service: "gen-*", via: dns, every: 1s}
 nemeses:
   - {rate: 2/m, chance: 40%, crash: 1 random client, for: 100ms..5s, from: 150s}
   - {rate: 2/m, chance: 40%, partition: leader | rest, for: 1s..20s, from: 150s}

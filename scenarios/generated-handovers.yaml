@@ -6,6 +6,8 @@ about: >
 include: parts/generated.yaml
 cluster: {config: {plugin: {nomad-driver-podman: {config: {gc: {container: true}}}}}}
 workload: {jobs: 1..2, steps: 12..22, types: [service], drivers: [docker, podman, podman], with: [handovers, health]}
+visitors:
+  files: {service: "gen-*", via: template}
 nemeses:
   - {rate: 1/m, crash: 1 random client, for: 100ms..5s, from: 25s}
   - {rate: 1/m, crash: leader, for: 100ms..5s, from: 25s}

@@ -11,6 +11,8 @@ workload:
   types: [service, system]
   with: [health]
   without: [new_leader, stop, purge, lock, collect, preemption, relabel]
+visitors:
+  files: {service: "gen-*", via: template}
 nemeses:
   - {rate: 1/m, chance: 30%, crash: 1 random client, for: 100ms..5s, from: 25s, to: 100s}
   - {rate: 1/m, chance: 20%, consul_away: 1 random client, for: 1s..10s, from: 25s, to: 100s}

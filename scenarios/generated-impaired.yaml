@@ -5,6 +5,8 @@ about: >
   its own failures for those of its checks. A task with stop_on_client_after ran on after its machine had been suspended.
 include: parts/generated.yaml
 workload: {steps: 12..24, with: [templates, health]}
+visitors:
+  files: {service: "gen-*", via: template}
 nemeses:
   - {rate: 2/m, disk_full: 1..2 random clients, for: 5s..50s, from: 35s}
   - {rate: 2/m, disk_hang: 1..2 random clients, for: 5s..50s, from: 35s}

@@ -5,6 +5,8 @@ about: >
   budget, and must finish or halt for a reason.
 include: parts/generated.yaml
 workload: {steps: 14..24, types: [service, system], with: [corrections, health, handovers, templates, rolling_restarts, rebalance]}
+visitors:
+  files: {service: "gen-*", via: template}
 nemeses:
   - {rate: 1/m, crash: 1 random client, for: 100ms..5s, from: 25s}
 require: [an allocation got its turn to restart]

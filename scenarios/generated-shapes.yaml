@@ -10,6 +10,8 @@ workload:
   types: [service]
   with: [shapes, corrections, health, templates, rolling_restarts]
   without: [stop, purge, lock]
+visitors:
+  files: {service: "gen-*", via: template}
 nemeses:
   - {rate: 1/m, chance: 30%, crash: 1 random client, for: 100ms..5s, from: 25s, to: 100s}
 require: [an instance was unlisted before its stop signal]

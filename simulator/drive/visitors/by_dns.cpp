@@ -37,8 +37,8 @@ class WayByDns final : public VisitorWay {
 
   struct Machine {
     checkers::ServiceCaller caller;
-    std::uint64_t life = 0;
-    TrueTime stored{};  // what `caller.knows` falls back to when the agent ends
+    std::string boot_id{};
+    TrueTime stored{};  // what `caller.knows` falls back to when the machine starts again
     TrueTime hung_at{};
   };
   struct Query {
@@ -51,7 +51,8 @@ class WayByDns final : public VisitorWay {
 
   Machine& follow(NodeId node) {
     Machine& machine = machines_.try_emplace(node, Machine{{.node = node, .uses_dns = true}}).first->second;
-    if (std::exchange(machine.life, world_.life(node)) != world_.life(node)) machine.caller.knows.at = machine.stored;
+    const std::string boot_id = world_.host(node).boot_id();
+    if (std::exchange(machine.boot_id, boot_id) != boot_id) machine.caller.knows.at = machine.stored;
     if (world_.is_paused(node)) machine.hung_at = world_.now();
     scene_.catch_up(machine.caller, scene_.conditions.agent_ready(node), {}, "DNS is behind the servers");
     if (scene_.conditions.disk_ready(node).at + time_to_store <= world_.now())

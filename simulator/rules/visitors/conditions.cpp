@@ -67,7 +67,9 @@ int MachineConditions::look_at_machines() {
     if (!cluster_.is_server(node)) continue;
     if (!cluster_.has_left(node)) servers_.push_back(node);
     const bool is_able = machine.runs && has_sound_disk;
-    changed += std::exchange(machine.is_able, is_able) != is_able ? 1 : 0;
+    if (std::exchange(machine.is_able, is_able) == is_able) continue;
+    machine.changed_at = looked_;
+    ++changed;
   }
   return changed;
 }
@@ -126,13 +128,25 @@ void MachineConditions::look_at_servers(bool have_changed) {
     servers_ready_.extend({looked_ + time_to_reconnect, "the world is slow"});
 }
 
+TrueTime MachineConditions::other_disturbed_at(NodeId node) const {
+  TrueTime out = world_.network().cuts_changed_at();
+  for (const NodeId server : servers_)
+    if (server != node) out = std::max(out, machines_[server].changed_at);
+  return out;
+}
+
 // An agent is in touch if it meets the leader, or another server that does.
 void MachineConditions::look_at_contact(NodeId node) {
   Machine& machine = machines_[node];
   const auto leads_on = [&](NodeId server) {
     return machines_[server].runs && meet(node, server) && (!leader_ || meet(server, *leader_));
   };
-  const bool is_connected = is_reachable(cluster_, node) && (!has_quorum_ || std::ranges::any_of(servers_, leads_on));
+  // Without descriptors it keeps its connections, but cannot open one to another server.
+  if (!world_.disk(node).faults().no_descriptors) machine.had_descriptors_at = looked_;
+  const bool can_connect = machine.had_descriptors_at == looked_ ||
+                           other_disturbed_at(node) + time_to_reconnect < machine.had_descriptors_at;
+  const bool is_connected =
+      can_connect && is_reachable(cluster_, node) && (!has_quorum_ || std::ranges::any_of(servers_, leads_on));
   machine.is_heard = machine.runs && is_connected;
   if (!machine.runs || (is_connected && has_quorum_)) machine.in_touch_at = looked_;
   const TrueTime back =

@@ -53,13 +53,17 @@ class MachineConditions {
     std::optional<Stop> stop{};  // of its agent's latest process
     bool has_shut_down = false;
     TrueTime grace_ends{};
+    TrueTime changed_at{};  // `is_able`
     TrueTime in_touch_at{};
+    TrueTime had_descriptors_at{};
     Deadline ready{};
     Deadline disk{};
     Deadline suspected{};
   };
 
   bool meet(NodeId a, NodeId b) const;
+  /// When a cut or a server other than `node` has last changed.
+  TrueTime other_disturbed_at(NodeId node) const;
   /// Returns how many servers have changed.
   int look_at_machines();
   void look_at_servers(bool have_changed);

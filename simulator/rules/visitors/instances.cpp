@@ -13,6 +13,7 @@ using namespace std::chrono_literals;
 using VisitedPhase = VisitedInstance::Phase;
 
 constexpr core::Duration time_to_publish = 3s;  // a second to the servers, and two from there to DNS
+constexpr core::Duration time_to_notice_hang = 10s;
 constexpr core::Duration flapping_hold = 60s;
 
 const core::model::TaskGroup& visited_group(const VisitedInstance& instance) {
@@ -202,9 +203,12 @@ void VisitedServices::look_at_host(VisitedInstance& instance) const {
     instance.known.postpone(pending_at, conditions_.servers_ready());
   } else {
     instance.known.postpone(pending_at, conditions_.agent_ready(instance.node));
-    if (instance.phase != VisitedPhase::not_running && !instance.spec.checks.empty() &&
-        cluster_.world().disk(instance.node).faults().no_descriptors)
+    const io_sim::DiskFaults& disk = cluster_.world().disk(instance.node).faults();
+    if (disk.no_descriptors && instance.phase != VisitedPhase::not_running && !instance.spec.checks.empty())
       instance.known.postpone(pending_at, {time_to_know(instance).at, "the agent cannot run checks"});
+    if (disk.is_frozen)
+      instance.known.postpone(pending_at, {instance.since + (time_to_know(instance).at - now) + time_to_notice_hang,
+                                           "the agent waits for its hanging disk"});
   }
 }
 

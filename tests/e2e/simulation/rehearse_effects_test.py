@@ -81,6 +81,20 @@ class Effects(Rehearsing):
         self.assertIn("UNPROVEN: proxy >= 1", said)
         self.assertIn("HELD: reader >= 1", said)
 
+    def test_a_visitor_is_sent_to_a_dead_node_until_the_servers_notice(self):
+        apart = 'spread {\n attribute = "${node.unique.id}"\n }\n'
+        self.deploy("web", 2, apart + service("web"))
+        self.deploy("db", group=on("a", 100) + service("db"))
+        self.deploy("worker", group=on("a", 100))
+        _, groups = self.outcome("-kill", "a")
+        web, db = ([groups[name][key] / 1e9 for key in ("FailedRequestsFor", "LastFailedRequest")] for name in ("web", "db"))
+        self.assertTrue(3 < web[1] < 12, web)
+        self.assertAlmostEqual(web[0], web[1] / 2, delta=0.2)
+        self.assertTrue(web[1] < db[1] < 35, db)
+        self.assertAlmostEqual(db[0], db[1], delta=0.3)
+        self.assertIsNone(groups["worker"]["LastFailedRequest"])
+        self.assertRegex(self.rehearse(0, "-kill", "a"), r"Visitor: db.work has \d+s of failed requests, the last at \d+s")
+
     def test_templates_that_would_fail_or_wait(self):
         self.deploy("queue", group=on("b.example.com") + service("queue"))
         first = '{{ with index (nomadService "queue") 0 }}{{ .Port }}{{ end }}'

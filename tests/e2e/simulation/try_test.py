@@ -103,6 +103,16 @@ class Clusters(Trying):
             self.assertIn(words, self.read("out/mine.yaml"))
         self.assert_scenario_repeats(answer, "out/mine.yaml", seed="5")
 
+    def test_a_visitor_is_sent_to_a_lost_node_until_the_servers_notice(self):
+        file = self.write("web.nomad", job(group=CHECKED + block("spread", attribute="${node.unique.id}")))
+        steps = {one["step"]: one for one in self.answer(0, file)["findings"]}
+        for step in ("deployment", "update", "drain"):
+            self.assertEqual((steps[step]["failed_request_seconds"], steps[step]["last_failed_request_seconds"]), (0, None))
+        lost = steps["lost node"]
+        self.assertTrue(3 < lost["last_failed_request_seconds"] < 12, lost)
+        self.assertAlmostEqual(lost["failed_request_seconds"], lost["last_failed_request_seconds"] / 2, delta=0.2)
+        self.assertRegex(self.simulate("try", file).stdout, r"visitor  lost node: web.api had [\d.]+ s of failed requests")
+
     def test_every_operator_of_constraints_is_met(self):
         self.assert_all_played(self.answer(0, os.path.join(JOBS, "picky.nomad.hcl")), "search", "report")
 
