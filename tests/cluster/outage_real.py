@@ -180,6 +180,8 @@ class Measurement(hosts.HostsTest):
         cluster, victims = self.cluster, self.choose(outage)
         time.sleep(25)  # the deployments end, and each node sends the new leader a heartbeat
         cluster.wait_until_sound()
+        for machine in cluster.machines:  # as on any machine of some age, the files of the first start are on disk
+            output_of("sync", "--file-system", machine.disk)
         if outage.victim in ("leader", "follower"):
             assert (cluster.leader() is victims[0]) == (outage.victim == "leader"), "the leader has stayed"
         wait_for_cluster = self.time_the_cluster(outage, victims, limit)

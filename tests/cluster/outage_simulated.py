@@ -51,7 +51,8 @@ def visitors_of(outage):
 def scenario_of(outage):
     sound, jobs = sound_of(outage), website.jobs("/evidence")
     leader = SERVERS[outage.shape][outage.victim == "follower"]
-    timeline = [{"at": "15s", "run": name} for name in jobs if name != "visitor" or outage.has_visitors]
+    # The range varies the time between the last heartbeat and the fault.
+    timeline = [{"at": "12s..15s", "run": name} for name in jobs if name != "visitor" or outage.has_visitors]
     timeline += [{"at": "25s", "operator": f"operator raft transfer-leadership -peer-address {leader}:4647"}, *fault_of(outage)]
     if outage.lasts:
         timeline.append({"at": f"{BEGIN}.1s", "operator": "var put -force nomad/jobs edition=2", "on": sound[-1],
