@@ -21,6 +21,11 @@ void Disconnect::on(Turn& turn, const Registered& registered) {
   if (registered.heartbeat_ttl > Duration{}) heard(turn);
 }
 
+void Disconnect::on(Turn& turn, const HeartbeatAnswered&) {
+  if (turn.now.instant >= heartbeat_.doubt_until()) return heard(turn);
+  confirm_by_ = heartbeat_.doubt_until() + Heartbeat::timeout;
+}
+
 void Disconnect::on(Turn& turn, const StoodStill& pause) {
   woke_at_ = turn.now.instant;
   paused_ += pause.time;
@@ -29,8 +34,9 @@ void Disconnect::on(Turn& turn, const StoodStill& pause) {
 void Disconnect::heard(Turn& turn) {
   last_contact_at_ = turn.now.instant;
   ttl_ = heartbeat_.ttl();
-  overdue_at_start_ = paused_ = {};
+  overdue_at_start_ = {};
   due_to_persist_ = turn.now.wall + ttl_;
+  paused_ = {};
 }
 
 void Disconnect::follow(const std::string& alloc_id) {
@@ -66,7 +72,7 @@ Instant Disconnect::deadline() const {
   if (paused_ == Duration{}) return last_contact_at_ + limit;
   const Instant silent_since = last_contact_at_ - paused_;
   const Instant last_chance = std::min(woke_at_ + Heartbeat::timeout, silent_since + ttl_ + usual_heartbeat_grace);
-  return std::max({silent_since + limit, last_chance, at_once});
+  return std::max({silent_since + limit, last_chance, confirm_by_});
 }
 
 }  // namespace core::client

@@ -26,7 +26,7 @@ class Disconnect {
       parts::Hooks<parts::Timer, ClientStarted, Registered, HeartbeatAnswered, AllocChanged, AllocRemoved, StoodStill>;
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const Registered& registered);
-  void on(Turn& turn, const HeartbeatAnswered&) { heard(turn); }
+  void on(Turn& turn, const HeartbeatAnswered&);
   void on(Turn&, const AllocChanged& changed) { follow(changed.alloc_id); }
   void on(Turn&, const AllocRemoved& removed) { limits_.erase(removed.alloc_id); }
   void on(Turn& turn, const StoodStill& pause);
@@ -47,6 +47,7 @@ class Disconnect {
   Duration overdue_at_start_{};  // how long the heartbeat was overdue at startup; zero after contact
   Duration paused_{};            // how long the agent has stood still since the last contact
   Instant woke_at_;              // the end of the last of those pauses
+  Instant confirm_by_;           // no stop before then, because a doubtful answer has come
   WallTime due_to_persist_;      // due time to persist; unset if the disk is up to date
 };
 

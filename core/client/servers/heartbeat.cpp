@@ -12,6 +12,8 @@ constexpr Duration default_ttl = 10s;    // used if the server sends no TTL
 constexpr Duration servers_grace = 10s;  // the servers' default grace period after the TTL
 constexpr Duration min_grace = 1s;       // the shortest grace period that a server is assumed to use
 constexpr Duration urgent_for = 30s;     // how long an overdue heartbeat is retried quickly
+constexpr Duration long_pause = 5s;
+constexpr Duration stale_answers_end = 1500ms;  // by then a leader without a majority has stepped down
 constexpr Duration least_timeout = 1s;
 constexpr std::size_t hasty_tries = 2;  // one cut link spoils two servers: the leader, and the one that it has lost
 
@@ -42,6 +44,7 @@ void Heartbeat::on(Turn&, const NodeIdsInUse&) {
 // The servers have gone on counting.
 void Heartbeat::on(Turn& turn, const StoodStill& pause) {
   if (send_at_ != Instant::never()) send_at_ = std::max(turn.now.instant, send_at_ - pause.time);
+  if (pause.time >= long_pause) doubt_until_ = turn.now.instant + stale_answers_end;
 }
 
 void Heartbeat::set_quick(Instant now, bool is_quick) {
@@ -94,6 +97,7 @@ void Heartbeat::answered(Turn& turn, const wire::rpc::NodeHeard& heard) {
   send_at_ = now + ttl_;
   if (quick_interval_ > Duration{} && (sent_quick_ || wants_quick_))
     send_at_ = std::clamp(sent_quick_ ? sent_at_ + quick_interval_ : now, now, send_at_);
+  if (now < doubt_until_) send_at_ = std::min(send_at_, doubt_until_);
   identity_.signed_by_server(turn, heard.identity);
   // Send the next heartbeat early if the node identity is due for renewal before then.
   if (identity_.renew_at() > now) send_at_ = std::min(send_at_, identity_.renew_at());

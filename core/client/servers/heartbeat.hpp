@@ -33,6 +33,9 @@ class Heartbeat {
 
   Duration ttl() const { return ttl_; }
   std::optional<Instant> last_answer() const { return last_answer_; }
+  /// An answer before this time, just after a long pause, proves no contact. It may be from before the pause, or from
+  /// the agent's own server, which does not know yet that it has been deposed. Another heartbeat is sent at this time.
+  Instant doubt_until() const { return doubt_until_; }
   /// The scheduling eligibility in the last heartbeat response.
   bool is_eligible() const { return is_eligible_; }
 
@@ -48,6 +51,7 @@ class Heartbeat {
   ServerLink& link_;
   Registration& registration_;
   ServerCall call_;
+  Instant doubt_until_;
   Instant send_at_ = Instant::never();
   std::optional<Instant> last_answer_;
   Duration ttl_{};

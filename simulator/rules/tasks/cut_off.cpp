@@ -23,7 +23,7 @@ class CutOff final : public Rule {
     const auto [client, is_new] = clients_.try_emplace(launch.node);
     if (is_new) {
       client->second.life = cluster_.world().life(launch.node);
-      note_contact(launch.node, client->second);
+      note_contact(launch.node, client->second, true);
     }
     client->second.allocs.try_emplace(launch.alloc->id);
     return std::nullopt;
@@ -35,8 +35,8 @@ class CutOff final : public Rule {
     Client& client = found->second;
     follow_restart(step.node, client);
     if (Wrong wrong = judge_waking(step, client)) return Violation{"CUTOFF", step.at, std::move(*wrong), step.node};
-    if (has_own_answer(step.node, client) || core::base::holds_alternative<core::world::StreamReceived>(step.event))
-      note_contact(step.node, client);
+    const bool is_from_outside = core::base::holds_alternative<core::world::StreamReceived>(step.event);
+    if (has_own_answer(step.node, client) || is_from_outside) note_contact(step.node, client, is_from_outside);
     for (const core::world::Effect& effect : step.effects) {
       if (const auto* const batch = core::base::get_if<core::world::DiskBatch>(&effect))
         client.unfinished_writes.emplace(batch->token);
@@ -87,6 +87,8 @@ class CutOff final : public Rule {
     std::set<core::world::DiskToken> unfinished_writes;  // includes those that failed
     std::map<std::string, Watched> allocs;
     TrueTime paused_since = TrueTime::never();  // until its next event
+    TrueTime woke_at{};
+    core::Duration last_pause{};
   };
   static constexpr core::Duration tolerance = std::chrono::seconds(1);
   // A restarted agent first gives a server 3 s to answer.
@@ -141,13 +143,18 @@ class CutOff final : public Rule {
     return status.last_heartbeat != client.reported_heartbeat || (status.registered && !was_registered);
   }
 
-  void note_contact(NodeId node, Client& client) const {
-    client.received_at = wall(node);
+  // Just after a suspension, an answer may be old, and the agent's own server may wrongly take itself for the leader.
+  void note_contact(NodeId node, Client& client, bool is_from_outside) const {
+    using std::chrono::seconds;
+    const TrueTime now = cluster_.world().now();
+    if (is_from_outside || client.last_pause < seconds(7) || now >= client.woke_at + seconds(1))
+      client.received_at = wall(node);
     const core::client::Client* const agent = client_on(node);
     if (agent == nullptr) return;
     const core::client::Status status = agent->status();
     client.longest_ttl = std::max(client.longest_ttl, status.heartbeat_ttl);
-    if (std::exchange(client.reported_heartbeat, status.last_heartbeat) != status.last_heartbeat)
+    if (std::exchange(client.reported_heartbeat, status.last_heartbeat) != status.last_heartbeat &&
+        now >= client.woke_at + seconds(2))
       for (auto& [id, alloc] : client.allocs) alloc.heartbeat = client.received_at;
   }
 
@@ -155,6 +162,8 @@ class CutOff final : public Rule {
     constexpr core::Duration heartbeat_grace = std::chrono::seconds(10);
     if (client.paused_since == TrueTime::never()) return std::nullopt;
     const core::Duration pause = step.at - std::exchange(client.paused_since, TrueTime::never());
+    client.woke_at = step.at;
+    client.last_pause = pause;
     for (const auto& [id, watched] : client.allocs) {
       const core::model::Allocation* const alloc = client_on(step.node)->alloc(id);
       const auto limit = alloc != nullptr ? limit_of(*alloc) : std::nullopt;

@@ -145,6 +145,22 @@ TEST_F(StopOnClientAfter, AddsAShorterSuspensionToTheSilence) {
   EXPECT_EQ(rig.running("a1"), 0);
 }
 
+TEST_F(StopOnClientAfter, TakesNoAnswerJustAfterASuspensionForContact) {
+  rig.tell(client::StoodStill{30s});
+  rig.run(1s);
+  rig.server_silent_ = true;
+  rig.run(30s);
+  EXPECT_EQ(rig.running("a1"), 0);
+}
+
+TEST_F(StopOnClientAfter, SparesTasksWhenTheServersAnswerAfterASuspension) {
+  for (int pause = 0; pause < 5; ++pause) {
+    rig.tell(client::StoodStill{44s});
+    rig.run(4s);
+  }
+  EXPECT_EQ(rig.running("a1"), 1);
+}
+
 TEST_F(StopOnClientAfter, SparesTasksAfterShortPausesAndStepsOfTheWallClock) {
   model::Job job = *rig.placed("a1").job;
   job.task_groups[0].disconnect->stop_on_client_after = 1s;

@@ -173,6 +173,32 @@ TEST(NewVaultToken, ReplacesLeasesButNoCertificate) {
   }
 }
 
+TEST(NewVaultToken, IsWrittenAgainAfterAFailureEvenByARestartedAgent) {
+  for (const bool restarts_agent : {false, true}) {
+    BesideVault rig({});
+    rig.has_batch_tokens = true;
+    rig.run(10s);
+    const std::string first = rig.files_.at({"a1", "t/secrets/vault_token"});
+    bool is_full = true;
+    rig.intercept_ = [&, vault = rig.intercept_](const world::Effect& effect) {
+      const auto* const write = base::get_if<world::WriteTaskFile>(&effect);
+      if (write == nullptr || !is_full) return vault(effect);
+      rig.tell(world::TaskFileWritten{write->token, "no space left on device"});
+      return true;
+    };
+    rig.run(65s);
+    EXPECT_EQ(rig.running("a1"), 1);
+    is_full = false;
+    if (restarts_agent) {
+      rig.crash();
+      rig.boot();
+    }
+    rig.run(6s);
+    EXPECT_NE((rig.files_.at({"a1", "t/secrets/vault_token"})), first);
+    EXPECT_EQ(rig.running("a1"), 1);
+  }
+}
+
 TEST(RenewedIdentity, IsWrittenAgainAfterAFailureAndOnlyThenSignalled) {
   for (const bool restarts_agent : {false, true}) {
     Rig rig;
