@@ -147,8 +147,16 @@ void Promises::committed(WallTime now, std::uint64_t log_index, const state::Com
 
 void Promises::applied(WallTime now, const state::Command& command, const state::Applied& result, State state) {
   if (result.replaced) return restart(now, std::move(state));
+  // An entry may wait long for a quorum, so a state's age counts until the leader made the command.
+  const WallTime decided_at = core::base::visit(
+      [&](const auto& one) {
+        if constexpr (requires { one.time.is_set(); })
+          if (one.time.is_set()) return std::min(now, one.time);
+        return now;
+      },
+      command);
   while (!earlier_.empty() &&
-         (earlier_.front().replaced_at + terms_.decision_age < now || earlier_.size() > max_earlier_states))
+         (earlier_.front().replaced_at + terms_.decision_age < decided_at || earlier_.size() > max_earlier_states))
     earlier_.pop_front();
   Change change{now, state_, state, earlier_, oldest_index_for(command)};
   change.hosts = &hosts_;

@@ -27,7 +27,7 @@ class Outlive final : public Rule {
       machine.broken_since = std::min(machine.broken_since, step.at);
     const std::string trouble = own_trouble(step.event);
     Wrong wrong = judge_checks(step.node, machine, trouble);
-    note_answer(machine, step.event);
+    note_answer(machine, step.at, step.event);
     for (const core::world::Effect& effect : step.effects) {
       if (const auto* const write = core::base::get_if<core::world::WriteTaskFile>(&effect))
         note_write(step, machine, *write);
@@ -46,7 +46,7 @@ class Outlive final : public Rule {
       std::erase_if(machine.unwritten,
                     [&](const auto& one) { return run_of(node, one.first.first) != one.second.run; });
       if (cluster_.world().is_paused(node)) continue;
-      for (const auto& [file, one] : machine.unwritten)
+      for (auto& [file, one] : machine.unwritten)
         if (Wrong wrong = judge_unwritten(round.at, node, one))
           return fmt::format("on {}: {} of allocation {} {}", cluster_.name(node), file.second, file.first.alloc_id,
                              *wrong);
@@ -58,9 +58,9 @@ class Outlive final : public Rule {
   struct Unwritten {
     std::uint64_t run = 0;  // see run_of()
     TrueTime since;
-    TrueTime sent_at;  // of the last attempt
     core::world::WorkToken attempt;
-    bool has_failed = false;  // the last attempt
+    std::optional<TrueTime> failed_at{};  // of the last attempt
+    bool was_unreported = false;          // in the last round
   };
   struct Machine {
     std::uint64_t life = 0;
@@ -119,24 +119,26 @@ class Outlive final : public Rule {
     const std::uint64_t run = run_of(step.node, write.key);
     if (run == 0) return;
     Unwritten& one = machine.unwritten[{write.key, write.path}];
-    one = {run, one.run == run ? one.since : step.at, step.at, write.token};
+    one = {run, one.run == run ? one.since : step.at, write.token};
   }
 
-  static void note_answer(Machine& machine, const core::world::Event& event) {
+  static void note_answer(Machine& machine, TrueTime at, const core::world::Event& event) {
     const auto* const written = core::base::get_if<core::world::TaskFileWritten>(&event);
     if (written == nullptr) return;
     const auto found =
         std::ranges::find_if(machine.unwritten, [&](const auto& one) { return one.second.attempt == written->token; });
     if (found == machine.unwritten.end()) return;
-    found->second.has_failed = true;
+    found->second.failed_at = at;
     if (written->error.empty()) machine.unwritten.erase(found);
   }
 
-  Wrong judge_unwritten(TrueTime now, NodeId node, const Unwritten& one) const {
+  Wrong judge_unwritten(TrueTime now, NodeId node, Unwritten& one) const {
     const auto age = [&](TrueTime since) { return now - std::max(since, cluster_.world().runs_since(node)); };
-    if (one.has_failed && judged(age(one.sent_at) > time_to_retry)) return "is not written again after an error";
-    if (age(one.since) > time_to_report &&
-        judged(!client_on(node)->node().attributes.contains("unique.nomad.warning.file_outdated")))
+    if (one.failed_at && judged(age(*one.failed_at) > time_to_retry)) return "is not written again after an error";
+    if (age(one.since) <= time_to_report) return std::nullopt;
+    // A round may come between the agent's event that ends the write and client_handled(), so one round proves nothing.
+    const bool is_unreported = !client_on(node)->node().attributes.contains("unique.nomad.warning.file_outdated");
+    if (judged(std::exchange(one.was_unreported, is_unreported) && is_unreported))
       return "stays unwritten, and the node does not report it";
     return std::nullopt;
   }
