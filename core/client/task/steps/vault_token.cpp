@@ -14,15 +14,19 @@ namespace core::client {
 namespace {
 
 constexpr Duration missing_identity_report_delay = 3s;
-constexpr const char* untold_mark = "~untold";  // sorts after every token
+// These two sort after every token.
+constexpr const char* unwritten_mark = "~unwritten";
+constexpr const char* untold_mark = "~untold";
 constexpr std::uint32_t for_its_user = 0600;
 constexpr std::uint32_t for_any_user = 0644;  // for containers, whose user is unknown to the client
 
 class VaultToken final : public Step {
  public:
-  // The stored state is the task's current token, and `untold_mark` while the task has not been given it.
+  // The stored state is the task's current token, and marks while its file or its `change_mode` is outstanding.
   explicit VaultToken(const StoredStep& stored)
-      : is_replacement_(stored.contains(untold_mark)), stored_token_(stored.empty() ? "" : *stored.begin()) {}
+      : is_unwritten_(stored.contains(unwritten_mark)),
+        is_replacement_(stored.contains(untold_mark)),
+        stored_token_(stored.empty() ? "" : *stored.begin()) {}
 
   void begin(StepTurn& turn) override {
     if (turn.task_runs && (config_of(turn) == nullptr || stored_token_.empty())) return;  // there is nothing to renew
@@ -33,7 +37,7 @@ class VaultToken final : public Step {
     writer_.forget();
     open(turn);
     if (turn.task_runs) {
-      is_replacement_ ? on_token_ready(turn) : share_token(turn);
+      is_unwritten_ ? on_token_ready(turn) : share_token(turn);
       set_variables(turn);
     } else {
       session_->need(turn.now);
@@ -75,7 +79,10 @@ class VaultToken final : public Step {
   StoredStep stored() const override {
     const std::string& token = session_ ? session_->token() : stored_token_;
     if (token.empty()) return {};
-    return is_replacement_ ? StoredStep{token, untold_mark} : StoredStep{token};
+    StoredStep out{token};
+    if (is_unwritten_) out.insert(unwritten_mark);
+    if (is_replacement_) out.insert(untold_mark);
+    return out;
   }
 
  private:
@@ -140,6 +147,7 @@ class VaultToken final : public Step {
 
   void on_token_ready(StepTurn& turn) {
     share_token(turn);
+    is_unwritten_ = !waits_;
     if (vault_block_of(turn).disable_file) return file_is_there(turn);
     writer_.write(turn, "token",
                   {.key = turn.key(),
@@ -154,6 +162,7 @@ class VaultToken final : public Step {
   }
 
   void file_is_there(StepTurn& turn) {
+    is_unwritten_ = false;
     if (waits_) {
       set_variables(turn);
       waits_ = is_replacement_ = false;
@@ -197,6 +206,7 @@ class VaultToken final : public Step {
   bool is_open_ = false;  // the task runs, or is about to
   bool waits_ = false;    // the task's start is waiting for this step
   bool has_identity_ = false;
+  bool is_unwritten_ = false;    // the running task's file has an older token
   bool is_replacement_ = false;  // notify the task once the token is written
   std::optional<vault::Session> session_;
   std::string stored_token_;  // restored token, kept until the session is created
