@@ -2,6 +2,7 @@
 name: site-stopped-agents
 about: The database must neither leave DNS nor be replaced by a second, empty one, and no balancer may restart.
 include: parts/site.yaml
+cluster: {config: {client: {stop_grace: 5m}}}
 timeline:
   - {at: 60s, stop_agent: client-1, for: 2m}
   - {at: 190s, stop_agent: client-2, for: 2m}

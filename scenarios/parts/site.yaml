@@ -3,7 +3,7 @@ cluster:
   servers: 3
   clients: 3
   shape: combined
-  config: {client: {stop_grace: 5m, dns: {enabled: true}}}
+  config: {client: {dns: {enabled: true}}}
 timeline:
   - {at: 18s, run: ../jobs/site-web.nomad}
   - {at: 18s, run: ../jobs/site-db.nomad}

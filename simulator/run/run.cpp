@@ -248,6 +248,13 @@ class Run {
       judged.placements.placed.insert("api users");
     else if (api_users_)
       judged.placements.unplaced.push_back({"api users", "too many API writes had unknown outcomes to judge the run"});
+    for (const auto& [name, plan] : scenario_.visitors) {
+      const Visits& visits = visitors_->visits().at(name);
+      if (visits.failed < visits.visited)
+        judged.placements.placed.insert("visitor " + name);
+      else if (!plan.service.ends_with('*') && !(scenario_.uptime && name == uptime_service))
+        judged.placements.unplaced.push_back({"visitor " + name, never_served_text(name, plan)});
+    }
     if (result.violations.empty()) result.placements = std::move(judged.placements);
   }
 

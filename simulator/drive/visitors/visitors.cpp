@@ -8,6 +8,15 @@
 
 namespace simulator {
 
+std::string never_served_text(const std::string& name, const VisitorPlan& plan) {
+  const std::string task = plan.job.empty() ? "a task" : "a task of the job " + plan.job;
+  const std::string caller = plan.via == "dns"   ? task + " on a client with dns.enabled"
+                             : plan.via == "api" ? "a running agent"
+                                                 : task + " whose template lists it";
+  return fmt::format("the visitor {} was never served{}; it needs a working instance of the nomad service {}, and {}",
+                     name, plan.from ? " after `from`" : "", plan.service, caller);
+}
+
 Visitors::Visitors(Cluster& cluster, const Scenario& scenario, std::function<const core::state::State&()> committed)
     : cluster_(cluster),
       world_(cluster.world()),
@@ -102,7 +111,7 @@ void Visitors::note_success(const VisitorPlan& plan, const checkers::VisitedServ
   if (plan.via == "balancer") coverage_.reached("a visitor was served by way of a balancer");
   if (plan.via == "api") coverage_.reached("a visitor was served by way of the API");
   for (const checkers::VisitedInstance& instance : service.instances)
-    if (instance.answers() && conditions_.grace(instance.node).at > world_.now() &&
+    if (instance.answers() && conditions_.is_in_grace(instance.node) &&
         std::ranges::count(visit.list, instance.address) > 0)
       coverage_.reached("a visitor was served by an instance whose agent was stopped");
 }

@@ -56,4 +56,7 @@ class Visitors final : public io_sim::Watcher {
   std::optional<std::string> failure_;
 };
 
+/// Tells what a visitor needs, for a run in which none of its requests has succeeded.
+std::string never_served_text(const std::string& name, const VisitorPlan& plan);
+
 }  // namespace simulator

@@ -94,6 +94,7 @@ void MachineConditions::look_at_stop(NodeId node, bool is_alone) {
   Stop& stop = *machine.stop;
   if (std::exchange(stop.has_ended, true) || !world_.exited(node) || cluster_.has_left(node) || stop.grace == 0s)
     return;
+  if (!stop.machine_stops) machine.possible_grace_ends = looked_ + stop.grace;
   if (!is_alone || !has_quorum_ || disturbed_at_ + time_to_elect > stop.at ||
       machine.ready.at + time_to_elect > stop.at + time_to_reconnect)
     return;
@@ -148,6 +149,8 @@ void MachineConditions::look_at_contact(NodeId node) {
   const bool is_connected =
       can_connect && is_reachable(cluster_, node) && (!has_quorum_ || std::ranges::any_of(servers_, leads_on));
   machine.is_heard = machine.runs && is_connected;
+  if (!machine.is_heard || !leader_) machine.unheard_at = looked_;
+  if (looked_ > machine.unheard_at + time_to_elect) machine.possible_grace_ends = {};
   if (!machine.runs || (is_connected && has_quorum_)) machine.in_touch_at = looked_;
   const TrueTime back =
       looked_ + time_to_reconnect + (looked_ > machine.in_touch_at + long_absence ? more_after_long_absence : 0s);
@@ -159,7 +162,8 @@ void MachineConditions::look_at_contact(NodeId node) {
   if (world_.lag(node) > 0s || std::ranges::any_of(servers_, is_slow))
     machine.ready.extend({back, "the world is slow"});
   machine.suspected.postpone(previous_look_, agent_ready(node));
-  if (!machine.is_heard && machine.grace_ends <= looked_)
+  // The servers act as soon as a grace ends, which may be before the next look.
+  if (!machine.is_heard && machine.grace_ends <= looked_ + look_interval)
     machine.suspected.extend({back, "no server hears the instance's agent"});
 }
 

@@ -34,8 +34,10 @@ class MachineConditions {
   /// Until this time, the servers may take the machine for dead, because no server has heard its agent.
   const Deadline& suspected(NodeId node) const { return machines_[node].suspected; }
   bool is_heard(NodeId node) const { return machines_[node].is_heard; }
-  /// The end of the grace of an agent that has announced its stop.
-  Deadline grace(NodeId node) const { return {machines_[node].grace_ends, "the machine's agent was stopped"}; }
+  /// Whether its agent is stopped, must have announced that, and is within its grace.
+  bool is_in_grace(NodeId node) const { return machines_[node].grace_ends > looked_; }
+  /// Whether the servers may still take its agent for stopped, and so need not notice the machine's death.
+  bool may_be_in_grace(NodeId node) const { return machines_[node].possible_grace_ends > looked_; }
 
  private:
   struct Stop {
@@ -53,6 +55,8 @@ class MachineConditions {
     std::optional<Stop> stop{};  // of its agent's latest process
     bool has_shut_down = false;
     TrueTime grace_ends{};
+    TrueTime possible_grace_ends{};
+    TrueTime unheard_at{};  // by a leader
     TrueTime changed_at{};  // `is_able`
     TrueTime in_touch_at{};
     TrueTime had_descriptors_at{};

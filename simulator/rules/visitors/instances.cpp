@@ -171,6 +171,7 @@ Deadline VisitedServices::time_to_know(const VisitedInstance& instance) const {
 void VisitedServices::look_at_host(VisitedInstance& instance) const {
   const TrueTime now = cluster_.world().now();
   const VisitedPhase before = std::exchange(instance.phase, phase_of(instance));
+  instance.has_worked = instance.has_worked || instance.answers();
   TrueTime mark = instance.mark;
   bool is_exiting = false;
   const auto& tasks = cluster_.world().host(instance.node).tasks();
@@ -197,9 +198,9 @@ void VisitedServices::look_at_host(VisitedInstance& instance) const {
     instance.known.extend({now + time_to_publish, "a process is starting or exiting"});
   const TrueTime pending_at = has_changed && !stays_dead ? TrueTime{} : previous_look_;
   if (instance.phase == VisitedPhase::machine_off || instance.phase == VisitedPhase::cut_off) {
-    if (conditions_.grace(instance.node).at > now)
+    if (conditions_.may_be_in_grace(instance.node))
       instance.known.postpone(pending_at,
-                              {conditions_.time_to_notice(instance.node).at, conditions_.grace(instance.node).excuse});
+                              {conditions_.time_to_notice(instance.node).at, "the machine's agent was stopped"});
     instance.known.postpone(pending_at, conditions_.servers_ready());
   } else {
     instance.known.postpone(pending_at, conditions_.agent_ready(instance.node));
@@ -219,6 +220,7 @@ void VisitedServices::look_at_row(VisitedInstance& instance, const core::model::
   instance.doubted.postpone(previous_look_, conditions_.agent_ready(instance.node));
   instance.doubted.extend(suspected);
   instance.is_unheard = !conditions_.is_heard(instance.node);
+  if (row != nullptr && !row->server_terminal()) instance.is_stopped_unheard = conditions_.is_in_grace(instance.node);
   const auto offers_it = [&] {
     bool found = false;
     each_visited_service(*row->job->find_group(row->task_group),

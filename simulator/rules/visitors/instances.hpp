@@ -27,6 +27,7 @@ struct VisitedInstance {
   Phase phase = Phase::not_running;
   TrueTime since{};
   TrueTime mark{};  // of the last start, end or change of health of its tasks
+  bool has_worked = false;
   bool has_failed_checks = false;
   /// From then on, lists of serving instances must show `phase`.
   Deadline known{};
@@ -36,7 +37,8 @@ struct VisitedInstance {
   Deadline removed{TrueTime::never(), "the list also has instances that do not serve"};
   /// The servers have marked it as lost or unknown, although they could hear its agent or knew of its stop.
   bool is_abandoned = false;
-  bool is_unheard = false;  // its agent is away or cut off
+  bool is_unheard = false;          // its agent is away or cut off
+  bool is_stopped_unheard = false;  // its agent was in its grace already when the servers stopped it
 
   /// Whether it answers those who reach it.
   bool answers() const { return phase == Phase::works || phase == Phase::cut_off; }

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "core/model/stop_reason.hpp"
+
 namespace simulator::checkers {
 namespace {
 
@@ -25,14 +27,18 @@ const char* excuse_for(const Cluster& cluster, const ServiceCaller& caller, cons
   return due.at > cluster.world().now() ? due.excuse : caller.knows.excuse;
 }
 
-// DNS keeps the last instance of a silent machine until it has a replacement.
+// DNS keeps the last instance of a silent machine until it has a replacement. An update's replacement must have worked.
 bool stays_in_dns(const VisitedService& service, const VisitedInstance& instance, const ServiceCaller& caller) {
   const core::model::Allocation& alloc = *instance.alloc;
-  const auto is_older = [&](const VisitedInstance& other) {
-    return &other == &instance || (!other.answers() && other.known.at < instance.since);
+  const auto is_no_rival = [&](const VisitedInstance& other) {
+    return &other == &instance || !other.has_worked || (!other.answers() && other.known.at < instance.since);
   };
-  return caller.uses_dns && (core::model::is_lost_or_unknown(alloc) || (!alloc.terminal() && !alloc.tasks_stopping)) &&
-         alloc.next_allocation.empty() && instance.is_unheard && std::ranges::all_of(service.instances, is_older);
+  const bool is_updated = core::model::stop_reason(alloc) == core::model::StopReason::update &&
+                          !alloc.client_terminal() && instance.is_stopped_unheard;
+  const bool is_wanted = core::model::is_lost_or_unknown(alloc) || !alloc.terminal();
+  return caller.uses_dns && instance.is_unheard && !alloc.tasks_stopping &&
+         (is_updated || (is_wanted && alloc.next_allocation.empty())) &&
+         std::ranges::all_of(service.instances, is_no_rival);
 }
 
 }  // namespace

@@ -37,7 +37,7 @@ INSTANTIATE_TEST_SUITE_P(
               "a.yaml:1:1: found \"clustr\", expected a key of the scenario: about, api, artifacts, clocks, cluster, "
               "consul_keys, converges, disks, expect, files, hosts, images, include, liveness, name, namespaces, "
               "nemeses, network, outside, registers, require, sets, settle, sites, swarm, tasks, timeline, until, "
-              "uptime, variables, vault_kv_versions, vault_secrets or workload (did you "
+              "uptime, variables, vault_kv_versions, vault_secrets, visitors or workload (did you "
               "mean cluster?)"},
         Wrong{"NoEnd", "cluster: {servers: 3}\n",
               "a.yaml:1:1: found no end time, expected \"until:\" with a duration, such as 6m"},
