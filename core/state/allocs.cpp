@@ -119,7 +119,8 @@ Apply::Error Apply::on(const UpdateDesiredTransition& command) {
 Apply::Error Apply::on(const DeleteServiceRegistration& command) {
   constexpr const char* missing = "service registration not found";
   const auto* const row = tables_.allocs().find(command.alloc_id);
-  if (row == nullptr || !(row->value->lists_services() || model::is_lost_or_unknown(*row->value))) return missing;
+  // It may be unlisted, and still be the last known instance for DNS.
+  if (row == nullptr || (row->value->client_terminal() && !model::is_lost_or_unknown(*row->value))) return missing;
   model::Allocation alloc = *row->value;
   const auto instance = std::ranges::find(alloc.services, command.id, &model::ServiceInstance::id);
   if (instance == alloc.services.end() || instance->deleted) return missing;

@@ -333,15 +333,20 @@ void Tables::unindex(const model::Allocation& alloc) {
   count(alloc, Direction::remove);
 }
 
+// One that was told to stop counts as unreachable too, because its agent may not have heard that.
+static bool may_still_offer(const model::Allocation& alloc) {
+  return alloc.client_status == model::ClientStatus::running || model::is_lost_or_unknown(alloc);
+}
+
 void Tables::index_services(const Ref<model::Allocation>& alloc) {
-  if (!alloc->lists_services() && !model::is_lost_or_unknown(*alloc)) return;
+  if (!alloc->lists_services() && !may_still_offer(*alloc)) return;
   auto& by_service = alloc->lists_services() ? allocs_by_service_ : unreachable_allocs_by_service_;
   for (const model::ServiceInstance& service : alloc->services)
     by_service.insert_or_assign(pair_key(service_key(alloc->namespace_, service.name), alloc->id), alloc);
 }
 
 void Tables::unindex_services(const model::Allocation& alloc) {
-  if (!alloc.lists_services() && !model::is_lost_or_unknown(alloc)) return;
+  if (!alloc.lists_services() && !may_still_offer(alloc)) return;
   auto& by_service = alloc.lists_services() ? allocs_by_service_ : unreachable_allocs_by_service_;
   for (const model::ServiceInstance& service : alloc.services)
     by_service.erase(pair_key(service_key(alloc.namespace_, service.name), alloc.id));

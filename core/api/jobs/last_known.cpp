@@ -45,13 +45,20 @@ const model::Allocation* last_unserved(const state::State& state, const model::A
   return last;
 }
 
+// A client that hears of a stop carries it out. An agent that is stopped or silent has not heard of it.
+bool may_run_unheard(const model::Allocation& alloc, const model::Node& node) {
+  if (alloc.client_status != model::ClientStatus::running && !model::is_lost_or_unknown(alloc)) return false;
+  return !alloc.terminal() || !model::is_reachable(&node) ||
+         (!alloc.client_terminal() && model::presence_of(node) != model::Presence::present);
+}
+
 }  // namespace
 
 bool is_last_known(const state::State& state, const model::Allocation& alloc, const model::ServiceInstance& instance) {
   if (instance.deleted || model::reported_listing_of(alloc, instance) == model::Listing::unlisted) return false;
   const auto node = state.node(alloc.node_id);
   if (node == nullptr || model::presence_of(*node) == model::Presence::shut_down) return false;
-  if (alloc.terminal() && model::is_reachable(node.get())) return false;  // its client has returned, and stops it
+  if (!may_run_unheard(alloc, *node)) return false;
   const auto job = state.job(alloc.namespace_, alloc.job_id);
   if (job == nullptr || job->stop || job->create_index != alloc.job->create_index) return false;
   const model::Allocation* const last = last_unserved(state, alloc, instance.name);

@@ -9,7 +9,7 @@
 namespace core::api {
 
 /// Whether the instance served when its node last reported, may still run, is still wanted, and has not been replaced.
-/// Ask this only for an allocation that is lost or unknown, or whose node is unreachable.
+/// Ask this only for an allocation that does not list its services, or whose node is unreachable.
 bool is_last_known(const state::State& state, const model::Allocation& alloc, const model::ServiceInstance& instance);
 
 }  // namespace core::api

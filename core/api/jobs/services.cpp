@@ -113,7 +113,7 @@ Outcome read_services(const Call& call, state::Touched listed, state::Touched se
   std::uint64_t index = state.table_index(Table::services);
   CatalogEntries found;
   all([&](const state::Ref<model::Allocation>& alloc) {
-    if (!alloc->lists_services() && !(*only_serving && model::is_lost_or_unknown(*alloc))) return true;
+    if (!alloc->lists_services() && !(*only_serving && wants_last_known(call))) return true;
     for (const model::ServiceInstance& instance : alloc->services) {
       if (instance.deleted || (!name.empty() && instance.name != name)) continue;
       std::optional<Fallback> fallback = instance.last_resort ? Fallback::in_doubt : Fallback::none;
@@ -121,7 +121,7 @@ Outcome read_services(const Call& call, state::Touched listed, state::Touched se
         const auto node = state.node(alloc->node_id);
         fallback =
             *only_serving ? in_serving_list(call, *alloc, instance, node.get()) : in_plain_list(instance, node.get());
-        if (alloc->lists_services())
+        if (alloc->lists_services() || fallback)
           index = std::max({index, *only_serving ? alloc->modify_index : 0,
                             node ? node->modify_index : state.table_index(Table::nodes)});
       }

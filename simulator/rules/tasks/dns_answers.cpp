@@ -59,20 +59,24 @@ std::optional<DnsAnswers::Period> DnsAnswers::standing_of(const core::model::All
   if (is_listed != false) return Period{.from = {}, .is_avoided = !is_listed || core::model::is_unresponsive(*node)};
   const bool is_away =
       node->status == core::model::NodeStatus::down || node->status == core::model::NodeStatus::disconnected;
-  const bool may_run = alloc.client_status == ClientStatus::lost ? is_away
-                       : alloc.client_status == ClientStatus::running
-                           ? is_away && !alloc.server_terminal()
-                           : alloc.client_status == ClientStatus::unknown && (is_away || !alloc.server_terminal());
+  const bool is_silent = is_away || core::model::presence_of(*node) != core::model::Presence::present;
+  const bool may_run =
+      (alloc.client_status == ClientStatus::lost && is_away) ||
+      (alloc.client_status == ClientStatus::running && (alloc.server_terminal() ? is_silent : is_away)) ||
+      (alloc.client_status == ClientStatus::unknown && (is_silent || !alloc.server_terminal()));
   const auto job = committed_.job(alloc.namespace_, alloc.job_id);
   if (!may_run || job == nullptr || job->stop) return std::nullopt;
   Period out{.from = {}, .is_avoided = true, .is_last_known = true};
   const auto is_running = [](const auto& task) { return task.second.state == core::model::TaskRunState::running; };
-  out.is_optional = job->version != alloc.job->version || alloc.tasks_stopping || !alloc.unhealthy_checks.empty() ||
-                    !std::ranges::all_of(alloc.task_states, is_running);
+  out.is_optional =
+      alloc.tasks_stopping || !alloc.unhealthy_checks.empty() || !std::ranges::all_of(alloc.task_states, is_running);
   for (const core::model::Allocation* last = &alloc; true;) {
-    if (last->server_terminal() && core::model::stop_reason(*last) != core::model::StopReason::node_lost)
-      out.is_optional = true;
-    if (last->next_allocation.empty()) return out;
+    if (last->next_allocation.empty()) {
+      if (last->server_terminal() &&
+          (core::model::stop_reason(*last) != core::model::StopReason::node_lost || last->job->version != job->version))
+        out.is_optional = true;
+      return out;
+    }
     const auto next = committed_.alloc(last->next_allocation);
     const bool may_have_reconnected = !last->terminal() && (next == nullptr || next->server_terminal());
     if (next == nullptr && !may_have_reconnected) return std::nullopt;

@@ -201,6 +201,25 @@ TEST_F(ServingApiOnTwoNodes, TheLastKnownInstanceStaysUntilItsReplacementHasServ
   EXPECT_EQ(ids(for_dns), "");
 }
 
+TEST_F(ServingApiOnTwoNodes, AnUpdatedInstanceIsLastKnownWhileItsAgentIsStopped) {
+  others_fail();
+  apply(event(model::stop_event({1, now.wall, 5min})));
+  model::Allocation next = allocs[1];
+  next.id.back() = '3';
+  next.previous_allocation = allocs[0].id;
+  next.client_status = model::ClientStatus::pending;
+  next.task_states.clear();
+  next.services.clear();
+  state::ApplyPlanResult update{.job = view.held.job("default", "app"), .placements = {next}};
+  update.stops = {
+      {.alloc_id = allocs[0].id, .desired_description = std::string(model::description_of(model::StopReason::update))}};
+  ASSERT_EQ(apply(update).error, "");
+  EXPECT_EQ(ids(serving), "");
+  EXPECT_EQ(ids(for_dns), "0");
+  apply(event(model::responsiveness_event(true, now.wall)));
+  EXPECT_EQ(ids(for_dns), "");
+}
+
 TEST_F(ServingApiOnTwoNodes, TheLastKnownInstanceEndsWithItsRegistration) {
   others_fail();
   apply(node_becomes(model::NodeStatus::down));
