@@ -67,7 +67,7 @@ constexpr Setting rows[] = {
      "services get less."},
     {"server.unlist_after",
      "How long a client with services may be silent before service discovery avoids it. Such clients send a heartbeat "
-     "about twice in this time. At least 3s; 0 switches both off."},
+     "about twice in this time. From 3s to 1h; 0 switches both off."},
     {"server.max_heartbeats_per_second",
      "Maximum total heartbeat rate. The heartbeat TTL grows with the number of clients to stay within it."},
     {"server.job_gc_interval", "Interval between garbage collections."},

@@ -7,6 +7,7 @@
 
 #include "core/base/check.hpp"
 #include "core/model/serving.hpp"
+#include "core/model/unresponsive.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/scheduler/balance.hpp"
 #include "core/scheduler/job_diff.hpp"
@@ -48,6 +49,13 @@ bool has_failed_in_turn(const state::State& state, const model::Allocation& allo
   };
   return alloc.desired_transition.has_restart_turn() ||
          (alloc.reschedule_tracker && std::ranges::any_of(alloc.reschedule_tracker->events, had_turn));
+}
+
+// A replacement does not start while its predecessor runs, so taking this one would only unlist an instance that works.
+// The node is closed until its agent registers again, and that evaluates the job.
+bool awaits_its_agent(const state::State& state, const RosterPolicy& policy, const model::Allocation& alloc) {
+  const auto node = (policy.tries_version || policy.moves) && !alloc.terminal() ? state.node(alloc.node_id) : nullptr;
+  return node != nullptr && !node->impairment.empty() && model::presence_of(*node) == model::Presence::agent_stopped;
 }
 
 std::string_view text_of_absence(const Absence& absence) {
@@ -258,6 +266,7 @@ bool Roster::is_at_full_strength() {
 bool Roster::permits(const model::Allocation& alloc) {
   using enum Condition;
   if (unhealthy_ != nullptr || under_way_ + placements_ >= policy_.limit(view_, alloc)) return false;
+  if (awaits_its_agent(view_.state, policy_, alloc)) return false;
   const Condition condition = instances().at(alloc.id).condition;
   if (condition <= failing || (condition == flapping && serving_ + unproven_ + flapping_ > 1)) return true;
   std::int64_t left = condition == flapping ? 0 : serving_ - 1;
@@ -316,6 +325,8 @@ Roster::Obstacle Roster::obstacle_for(const model::Allocation& alloc) {
   using enum Obstacle::Kind;
   const std::int64_t limit = policy_.limit(view_, alloc);
   if (limit <= 0) return {forbidden, nullptr, "max_parallel is 0"};
+  if (awaits_its_agent(view_.state, policy_, alloc))
+    return {not_serving, &alloc, fmt::format("the agent of {} is stopped", alloc.node_name), alloc.name};
   if (!absences_) look_at_absences();
   std::optional<Obstacle> out;
   const auto consider = [&](Obstacle one) {

@@ -86,7 +86,8 @@ bool ClusterFacts::is_place_of(const model::Job& job, const Place& place) const 
 void ClusterFacts::measure_rooms() {
   rooms_.emplace();
   call_.state().nodes("", [&](const state::Ref<model::Node>& node) {
-    if (node->scheduling_eligibility != model::Eligibility::eligible)
+    if (node->scheduling_eligibility != model::Eligibility::eligible ||
+        (node->status == model::NodeStatus::ready && !node->impairment.empty()))
       withdrawn_nodes_[{node->node_pool, node->datacenter}].push_back(node.get());
     if (!node->ready()) return spend_on_row(call_.budget);
     Room& room = (*rooms_)[{node->node_pool, node->datacenter}];

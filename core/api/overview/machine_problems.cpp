@@ -119,6 +119,18 @@ void add_plugin_problems(const model::Node& node, std::vector<Problem>& out) {
       add("Device", model::device_name(group), one->health_description, {});
 }
 
+// The server of a stopped agent is missed all the same, but its disk and its network are not to blame.
+void explain_by_stop(const std::string& name, std::vector<Problem>& problems) {
+  for (Problem& one : problems) {
+    if (one.server != name || !one.root_key.starts_with("server\n")) continue;
+    one.kind = "server-failed";
+    one.title = "Server is stopped";
+    one.is_critical = false;
+    one.cause = fmt::format("Server \"{}\" is stopped, so the region survives one failure less.", name);
+    one.facts.advice = "Start its agent before you stop another server.";
+  }
+}
+
 Problem stopped_agent_problem(const model::Node& node, const model::AnnouncedStop& stop) {
   Problem out{
       .kind = "agent-stopped",
@@ -195,7 +207,10 @@ std::vector<Problem> machine_problems(const Call& call) {
                    .root_key = "broker"});
   call.state().nodes("", [&](const state::Ref<model::Node>& node) {
     if (node->status != model::NodeStatus::ready) return spend_on_row(call.budget);
-    if (!node->impairment.empty()) out.push_back(impaired_node_problem(*node));
+    if (!node->impairment.empty()) {
+      if (model::presence_of(*node) == model::Presence::agent_stopped) explain_by_stop(node->name, out);
+      out.push_back(impaired_node_problem(*node));
+    }
     for (const char* const key :
          {warning::certificate_ends, warning::ca_ends, warning::disk_low, warning::dns_down, warning::file_outdated}) {
       const std::string value = warning_of(*node, key);

@@ -72,9 +72,13 @@ std::optional<Problem> unplaced_problem(const Call& call, ClusterFacts& cluster,
   out.root_key = out.facts.shared_key.empty() ? out.root_key + '\n' + group.name : out.facts.shared_key;
   if (out.facts.reason == "volume") test_volumes(call, cluster, job, group, out);
   if (const model::Node* const node = metric ? suitable_withdrawn_node(job, group, cluster) : nullptr) {
+    const bool is_impaired = node->scheduling_eligibility == model::Eligibility::eligible;
     out.cause += fmt::format(" Node \"{}\" meets its constraints, but {}.", node->name,
-                             node->drain_strategy ? "is draining" : "was drained or marked ineligible");
-    out.facts.advice = metric->volume_waits.empty()
+                             is_impaired            ? "takes no new work: " + node->impairment
+                             : node->drain_strategy ? "is draining"
+                                                    : "was drained or marked ineligible");
+    out.facts.advice = is_impaired ? "See the problem of that node. The group is placed once that is resolved."
+                       : metric->volume_waits.empty()
                            ? "Make that node eligible again, or add one like it."
                            : "Make the volume's node eligible again. To start without its data, run `nomad volume "
                              "claim delete`.";

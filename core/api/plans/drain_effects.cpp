@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "core/api/overview/causes.hpp"
+#include "core/model/unresponsive.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/scheduler/roster.hpp"
 
@@ -97,6 +98,8 @@ const DrainEffects::Awaited& DrainEffects::awaited_by(const model::Allocation& a
       Roster(state, *job, *group, Roster::Purpose::migration, allocs).obstacle_for(alloc);
   if (kind == Roster::Obstacle::Kind::forbidden)
     awaited.text = "moves when its migrate.max_parallel is above 0";
+  else if (other == &alloc && model::presence_of(*state.node(alloc.node_id)) == model::Presence::agent_stopped)
+    awaited.text = "moves when the agent of its node runs again";
   else if (kind == Roster::Obstacle::Kind::leaving)
     awaited = {other->id, fmt::format("moves when {} has moved", other->name), "moves when its replacement is ready"};
   else if (other == nullptr && instance != alloc.name)

@@ -28,19 +28,25 @@ class NodePresenceInCluster : public Servers {
     run_service("web", "system", 1);
     ASSERT_EQ(listed(), 4U);
   }
-  void run_service(const std::string& name, const std::string& type, int count) {
+  void run_service(const std::string& name, const std::string& type, int count, const char* command = "/bin/app") {
     const std::string job =
         fmt::format(R"({{"Job":{{"ID":"{0}","Type":"{1}","TaskGroups":[{{"Name":"g","Count":{2},)"
                     R"("Networks":[{{"DynamicPorts":[{{"Label":"http"}}]}}],)"
                     R"("Services":[{{"Name":"{0}","Provider":"nomad","PortLabel":"http"}}],)"
-                    R"("Tasks":[{{"Name":"t","Driver":"raw_exec","Config":{{"command":"/bin/app"}}}}]}}]}}}})",
-                    name, type, count);
+                    R"("Tasks":[{{"Name":"t","Driver":"raw_exec","Config":{{"command":"{3}"}}}}]}}]}}}})",
+                    name, type, count, command);
     const Reply done = answer(*leader(), "PUT", "/v1/jobs", job);
     ASSERT_EQ(done.status, 200) << done.body;
     run(15s);
   }
   std::size_t listed(const std::string& name = "web") {
     return boost::json::parse(answer(*leader(), "GET", "/v1/service/" + name + "?serving=true").body).as_array().size();
+  }
+  /// Returns the ID of its allocation, and its machine.
+  std::pair<std::string, NodeId> first_instance(const std::string& name) {
+    const auto one = boost::json::parse(answer(*leader(), "GET", "/v1/service/" + name).body).at(0);
+    const auto host = std::ranges::find(ids_, std::string(one.at("NodeID").as_string())) - ids_.begin();
+    return {std::string(one.at("AllocID").as_string()), static_cast<NodeId>(host)};
   }
   state::Ref<model::Node> row(NodeId node) { return server(*leader()).state().node(ids_.at(node)); }
   bool was_ever_marked(NodeId node) {
@@ -133,6 +139,23 @@ TEST_F(NodePresenceInCluster, TheGraceTimeOutlastsALeaderAndEndsWithTheAgentsRet
   EXPECT_EQ(row(mere_client)->status, model::NodeStatus::down);
 }
 
+TEST_F(NodePresenceInCluster, TheProblemsOfAStoppedAgentNameTheStop) {
+  start_site(with_grace);
+  const NodeId stopped = follower();
+  stop_agent(stopped);
+  for (int second = 0; second < 60; ++second, run(1s))
+    EXPECT_FALSE(answer(*leader(), "GET", "/v1/overview").body.contains("server-impaired")) << second;
+  answer(
+      *leader(), "PUT", "/v1/jobs",
+      R"({"Job":{"ID":"tied","Constraints":[{"LTarget":"${node.unique.name}","Operand":"=","RTarget":")" +
+          row(stopped)->name +
+          R"("}],"TaskGroups":[{"Name":"g","Tasks":[{"Name":"t","Driver":"raw_exec","Config":{"command":"/a"}}]}]}})");
+  run(2s);
+  const std::string problems = answer(*leader(), "GET", "/v1/overview").body;
+  EXPECT_TRUE(problems.contains("Server is stopped")) << problems;
+  EXPECT_TRUE(problems.contains("meets its constraints, but takes no new work: its agent is stopped")) << problems;
+}
+
 TEST_F(NodePresenceInCluster, NewWorkAvoidsAStoppedAgentAndSystemJobsReachItLater) {
   start_site(with_grace);
   stop_agent(mere_client);
@@ -147,10 +170,7 @@ TEST_F(NodePresenceInCluster, NewWorkAvoidsAStoppedAgentAndSystemJobsReachItLate
 TEST_F(NodePresenceInCluster, AReplacementWaitsForTheTaskOfAStoppedAgent) {
   start_site(with_grace);
   run_service("db", "service", 1);
-  const auto instances = boost::json::parse(answer(*leader(), "GET", "/v1/service/db").body);
-  const std::string old(instances.at(0).at("AllocID").as_string());
-  NodeId host = 0;
-  while (node_id(host) != std::string(instances.at(0).at("NodeID").as_string())) ++host;
+  const auto [old, host] = first_instance("db");
   stop_agent(host);
   ASSERT_EQ(answer(*leader(), "POST", "/v1/allocation/" + old + "/stop").status, 200);
   run(2min);
@@ -158,6 +178,27 @@ TEST_F(NodePresenceInCluster, AReplacementWaitsForTheTaskOfAStoppedAgent) {
   world().start(host);
   run(20s);
   EXPECT_EQ(listed("db"), 1U);
+}
+
+TEST_F(NodePresenceInCluster, AnUpdateOrADrainLeavesTheInstanceOfAStoppedAgentUntilItReturns) {
+  for (const bool drains : {false, true}) {
+    start_site(with_grace);
+    run_service("db", "service", 1);
+    const auto [old, host] = first_instance("db");
+    stop_agent(host);
+    if (drains)
+      answer(*leader(), "POST", "/v1/node/" + row(host)->id + "/drain", R"({"DrainSpec":{"Deadline":3600000000000}})");
+    else
+      run_service("db", "service", 1, "/bin/next");
+    run(2min);
+    EXPECT_EQ(listed("db"), 1U) << drains;
+    const std::string problems = answer(*leader(), "GET", "/v1/overview").body;
+    EXPECT_TRUE(!drains || problems.contains("waits because the agent of")) << problems;
+    world().start(host);
+    run(30s);
+    ASSERT_EQ(listed("db"), 1U) << drains;
+    EXPECT_NE(first_instance("db").first, old) << drains;
+  }
 }
 
 TEST_F(NodePresenceInCluster, AMachineThatShutsDownIsUnlistedAtOnceAndGetsNoGrace) {
