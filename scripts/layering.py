@@ -114,6 +114,11 @@ FOR_THE_SIMULATOR = ["core", "io-sim", "agent/config", "agent/cli"]
 FOR_RULES = ["core/crypto", "core/describe", "core/gossip/gossip.hpp", "core/keyring", "core/model", "core/raft/raft.hpp",
              "core/server/consensus/entries.hpp", "core/server/consensus/pure_results.hpp", "core/state", "core/storage",
              "core/template", "core/world", "io-sim"]
+# `nomad-dns` is a second shell, around a state machine of its own.
+ALLOWED |= {"io-real/dns": [*ALLOWED["io-real"], "core/client/dns/standby.hpp"],
+            "io-sim/host": [*ALLOWED["io-sim"], "core/client/dns/standby.hpp"]}
+# CheckResult is what the API shows of a check.
+ALLOWED |= {"simulator/rules/tasks": [*FOR_RULES, "core/client/services/check.hpp"]}
 ALLOWED |= {"simulator": FOR_THE_SIMULATOR, "simulator/rules": FOR_RULES, "simulator/rules/api": ["core/crypto"],
             "simulator/rules/jobs": ["core/describe", "core/model", "core/state", "core/world"],
             # REST is the exception: it judges whether that code was called.

@@ -443,6 +443,8 @@ TEST(ClientLeave, AShutdownLeavesTasksAloneSaveInDevMode) {
   rig.place(web);
   rig.run(1s);
   rig.tell(ShutdownRequested{});
+  EXPECT_FALSE(rig.left_) << "it announces its stop first";
+  rig.run(100ms);
   EXPECT_TRUE(rig.left_);
   EXPECT_EQ(rig.running(web), 1);
 
