@@ -88,7 +88,8 @@ class Library:
 
     def translated(self, released: dict[Fact, set[str]]) -> dict[Fact, set[str]]:
         """Returns `released` with the names that its types have in this library."""
-        classes = classes_of(released)
+        # A list of parts may name a class whose own header was not offered.
+        classes = classes_of(released) | {what.removeprefix("with ") for _, what in released if what.startswith("with ")}
         renamed = {name: target for name in classes for target in self.targets(name, "alias")}
         renamed |= {name: target + name.removeprefix(outer) for outer, target in renamed.items()
                     for name in classes if name.startswith(f"{outer}::")}  # nested types move with their class

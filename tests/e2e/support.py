@@ -1,6 +1,7 @@
 """What all tests with real processes share: agents on ports of their own, the command line, waiting with a deadline."""
 
 import atexit
+import contextlib
 import fcntl
 import http.client
 import json
@@ -125,7 +126,8 @@ class Process:
 
     def kill(self, number=signal.SIGKILL):
         if self.lives():
-            os.kill(self.pid, number)
+            with contextlib.suppress(ProcessLookupError):  # it may end in between
+                os.kill(self.pid, number)
 
     def __eq__(self, other):
         return (self.pid, self.started) == (other.pid, other.started)

@@ -15,9 +15,8 @@ class ServiceTest(machine.TestCase):
     def unit(self, name: str) -> str:
         return self.machine.run(f"systemctl show -P {name} nomad")
 
-    def announced_stops(self) -> list[str]:
-        node = self.machine.api("node/" + self.machine.api("nodes")[0]["ID"])
-        return [event["Details"]["stop"] for event in node["Events"] if "stop" in (event["Details"] or {})]
+    def node_events(self) -> list[dict]:
+        return self.machine.api("node/" + self.machine.api("nodes")[0]["ID"])["Events"]
 
     def test_1_a_start_that_fails_makes_systemctl_fail_and_is_an_error_in_the_journal(self) -> None:
         self.assertNotEqual(self.machine.attempt("systemctl start nomad-server")[0], 0, "there is a client.hcl")
@@ -55,7 +54,6 @@ class ServiceTest(machine.TestCase):
             self.assertTrue(self.machine.cgroup(job).startswith(f"{SLICE}/nomad-tasks.scope/"), self.machine.events(job))
             self.assertLessEqual(limits.items(), self.machine.limits(job).items())
             self.assertEqual(self.machine.notes(job), ["began"])
-        self.assertEqual(self.announced_stops(), ["agent"])
 
     def test_5_reserved_cores_are_exclusive_until_they_are_given_back(self) -> None:
         def cores(job: str) -> str:
@@ -69,9 +67,13 @@ class ServiceTest(machine.TestCase):
     def test_6_a_reboot_stops_tasks_as_their_jobs_say_and_is_not_their_result(self) -> None:
         self.machine.submit(Job("listed", "raw_exec", group='service {\n name = "listed"\n provider = "nomad"\n}'))
         wait_until(lambda: self.machine.api("service/listed"), "the service is listed")
+        self.machine.run("systemctl restart nomad")
+        self.machine.await_node()
+        wait_until(lambda: any(one["Message"] == "Node is responding again" for one in self.node_events()), "it is back")
         self.machine.reboot()
         self.machine.await_node()
-        self.assertEqual(self.announced_stops()[-1], "machine")
+        details = [event["Details"] or {} for event in self.node_events()]
+        self.assertEqual([one["stop"] for one in details if "stop" in one], ["agent", "machine"])
         for job in ("held", "raw"):
             self.assertEqual(self.machine.await_run(job, 2), ["began", "stopped", "began"])
             self.assertEqual(self.machine.secret(job), ["tmpfs", "hunter2"])
