@@ -183,8 +183,8 @@ class State {
                          const Visit<model::Allocation>& visit) const;
   /// `namespace_` "*" is every namespace.
   void allocs_with_services(std::string_view namespace_, const Visit<model::Allocation>& visit) const;
-  /// Like those two, for the lost and unknown allocations that offered the service, or any if `name` is empty. Those
-  /// of dead jobs may be left out.
+  /// Like those two, for the lost, unknown and stopping allocations that offered the service, or any if `name` is
+  /// empty. Those of dead jobs may be left out.
   void unreachable_allocs_of_service(std::string_view namespace_, std::string_view name,
                                      const Visit<model::Allocation>& visit) const;
   /// How many allocations of the group serve if their nodes are reachable. Reads no allocation.

@@ -106,7 +106,7 @@ class Tables {
   const AllocIndex& allocs_by_eval() const { return allocs_by_eval_; }
   /// Of those that serve, by namespace and name of each service: pair_key(service_key, id).
   const Index<model::Allocation>& allocs_by_service() const { return allocs_by_service_; }
-  /// The same for allocations that are lost or unknown.
+  /// The same for allocations that are lost, unknown, or told to stop but still running.
   const Index<model::Allocation>& unreachable_allocs_by_service() const { return unreachable_allocs_by_service_; }
   const Index<model::Evaluation>& evals_by_job() const { return evals_by_job_; }
   const Index<model::Deployment>& deployments_by_job() const { return deployments_by_job_; }

@@ -65,7 +65,7 @@ CauseFacts placement_facts(const model::Job& job, const model::TaskGroup& group,
 /// networks, host volumes and free resources of today's nodes. Returns nullopt if these do not exclude every node.
 std::optional<model::AllocMetric> present_obstacles(const model::Job& job, const model::TaskGroup& group,
                                                     ClusterFacts& cluster);
-/// Returns a draining or ineligible node that meets the group's constraints and is large enough, or null.
+/// Returns a draining, ineligible or impaired node that meets the group's constraints and is large enough, or null.
 const model::Node* suitable_withdrawn_node(const model::Job& job, const model::TaskGroup& group, ClusterFacts& cluster);
 
 // task_causes.cpp

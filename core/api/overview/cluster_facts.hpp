@@ -55,8 +55,8 @@ class ClusterFacts {
   /// Returns the ready nodes in the job's node pool and datacenters, or nullopt once the request has asked for too
   /// many.
   std::optional<std::vector<ReadyNode>> ready_nodes_for(const model::Job& job);
-  /// Returns the draining and ineligible nodes in the job's node pool and datacenters, within the same limit. Returns
-  /// none if the caller may not read nodes.
+  /// Returns the draining, ineligible and impaired nodes in the job's node pool and datacenters, within the same limit.
+  /// Returns none if the caller may not read nodes.
   std::vector<const model::Node*> withdrawn_nodes_for(const model::Job& job);
   /// Says that the allocation's node stopped sending heartbeats, and how many others did so with it.
   std::string outage_text(const model::Allocation& alloc);

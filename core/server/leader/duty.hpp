@@ -77,6 +77,7 @@ class Leader {
   /// Whether a proposal with `takes_instances` awaits its outcome.
   virtual bool is_taking_instances() const { return false; }
   /// Calls another region's HTTP API. `then` receives the complete ApiReply or a Failure, unless leadership has ended.
+  /// A request with a `node_id` goes to that node in this region instead.
   using RegionAnswer = std::function<void(Now, const wire::rpc::Body&, Effects&)>;
   virtual void ask_region(std::string region, wire::rpc::ApiForward request, RegionAnswer then, Effects& effects) = 0;
   /// Returns a token for a computation, which completes with world::Computed.
