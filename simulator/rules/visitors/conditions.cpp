@@ -18,8 +18,6 @@ constexpr core::Duration time_to_reconnect = 20s;
 constexpr core::Duration long_absence = 1min;
 constexpr core::Duration more_after_long_absence = 15s;  // a client then pauses for up to 24 s
 constexpr core::Duration time_to_write_again = 20s;
-constexpr core::Duration usual_stop_grace = 30s;
-constexpr core::Duration leader_stop_grace = 5min;
 
 // 12 s with the default settings.
 core::Duration death_limit_of(const Cluster& cluster) {
@@ -76,7 +74,10 @@ int MachineConditions::look_at_machines() {
 
 void MachineConditions::signalled(NodeId node, const core::world::Signalled& signal) {
   if (signal.signal == core::world::Signal::hangup) return;
-  const core::Duration usual = cluster_.leads(node) ? leader_stop_grace : usual_stop_grace;
+  // Without a setting, the grace is what Nomad waits for that machine's heartbeat.
+  const auto& server = cluster_.plan(cluster_.established_leader(cluster_.region_of(node)).value_or(0)).config->server;
+  const core::Duration usual =
+      cluster_.leads(node) ? server.longest_failover_ttl() : 2 * server.min_heartbeat_ttl + server.heartbeat_grace;
   machines_[node].stop = {world_.life(node), cluster_.plan(node).config->client.stop_grace.value_or(usual),
                           signal.machine_stops, world_.now()};
 }
