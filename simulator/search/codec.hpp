@@ -39,8 +39,8 @@ class Codec {
   void field(Group& v) { (*this)(v.count, v.first.round, v.first.difference, v.first.result); }
   void field(RunResult& v) {
     (*this)(v.verdict, v.violations, v.seed, v.lineage, v.trace_hash, v.events, v.servers, v.clients, v.virtual_time,
-            v.wall_seconds, v.placements.unplaced, v.placements.placed, v.error, v.coverage, v.coverage_until,
-            v.future, v.visits);
+            v.wall_seconds, v.placements.unplaced, v.placements.placed, v.error, v.coverage, v.coverage_until, v.future,
+            v.visits);
   }
   void field(Visits& v) { (*this)(v.visited, v.failed, v.first_failure, v.last_failure, v.excuses); }
   void field(Future& v) { (*this)(v.event, v.number, v.until); }
