@@ -213,7 +213,8 @@ client {{
         self.server.nomad("namespace", "apply", "team")
         # The tags make the copy larger than one message between the agent and its standby.
         tags = f"tags = {json.dumps([f'{number:060}' for number in range(200)])}"
-        loop = f"while sleep 0.02; do dig @{ADDRESS} +tries=1 +time=60 +short web.service.nomad | grep . || echo failed; done >> found"
+        ask = f"dig @{ADDRESS} +tries=1 +time=60 +short web.service.nomad"
+        loop = f"while sleep 0.02; do {ask} | grep . || echo failed; done >> found"
         self.run_job(self.server, "own", script=loop, more='namespace = "team"', group=PORT + service("web", "10.3.0.1", tags))
         own = wait_until(lambda: self.server.read("/v1/allocations?namespace=team"), "the job is placed")[0]
         found = pathlib.Path(self.client.data, "alloc", own["ID"], "main", "found")
