@@ -34,7 +34,8 @@ class DnsTest(machine.TestCase):
         self.assertIn("REFUSED", self.machine.attempt("busybox nslookup -type=a other.test 10.0.2.15")[1])
         notes = [f"{self.machine.folder(job.name)}/{job.name}/local/notes" for job in JOBS]
         self.machine.run("systemctl stop nomad")
-        wait_until(lambda: all("SERVFAIL" in self.machine.run(f"cat {path}") for path in notes), "the standby answers")
+        self.machine.run("rm -f " + " ".join(notes))
+        wait_until(lambda: all("10.1.2.3" in self.machine.attempt(f"cat {path}")[1] for path in notes), "the standby answers")
         self.machine.run("systemctl start nomad")
         self.machine.await_node()
         self.all_resolve()
