@@ -345,7 +345,27 @@ std::optional<Subject> subject_of(std::string_view pem) {
     return std::string(text.data());
   };
   return Subject{x509::encoded<X509_PUBKEY>(i2d_X509_PUBKEY, X509_get_X509_PUBKEY(certificate.get())),
-                 field(NID_commonName), field(NID_organizationalUnitName)};
+                 field(NID_commonName), field(NID_organizationalUnitName), field(NID_organizationName)};
+}
+
+std::vector<std::string> ip_addresses_of(std::string_view pem) {
+  const auto certificate = x509::read_certificate(pem);
+  const std::unique_ptr<GENERAL_NAMES, decltype(&GENERAL_NAMES_free)> names(
+      certificate
+          ? static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(certificate.get(), NID_subject_alt_name, nullptr, nullptr))
+          : nullptr,
+      GENERAL_NAMES_free);
+  ERR_clear_error();
+  std::vector<std::string> out;
+  for (int at = 0; names && at < sk_GENERAL_NAME_num(names.get()); ++at) {
+    int type = 0;
+    const auto* const value =
+        static_cast<ASN1_STRING*>(GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names.get(), at), &type));
+    if (type != GEN_IPADD) continue;
+    const unsigned char* const bytes = ASN1_STRING_get0_data(value);
+    out.emplace_back(bytes, bytes + ASN1_STRING_length(value));
+  }
+  return out;
 }
 
 bool is_self_signed(std::string_view pem) {

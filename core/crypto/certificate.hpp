@@ -43,10 +43,13 @@ std::string serial_number(std::string_view secret);
 struct Subject {
   std::string public_key;  // DER
   std::string common_name;
-  std::string unit;  // "OU"
+  std::string unit;            // "OU"
+  std::string organization{};  // "O"
 };
 /// Reads the first certificate, without verifying it.
 std::optional<Subject> subject_of(std::string_view pem);
+/// The IP addresses that the first certificate names, in order, with 4 or 16 bytes each.
+std::vector<std::string> ip_addresses_of(std::string_view pem);
 /// Whether the certificate is signed by its own key, which proves that its author has that key.
 bool is_self_signed(std::string_view pem);
 /// Verifies a certificate, followed by its intermediates, against trusted CAs. Dates are checked only if `at` is set.

@@ -27,6 +27,14 @@ struct RevokedKey {
 };
 BOOST_DESCRIBE_STRUCT(RevokedKey, (), (key_id, generation))
 
+/// One life of a managed cluster. Each recovery begins another; the first has the number 0 and no ID.
+struct ClusterGeneration {
+  std::uint64_t number = 0;
+  std::string id{};  // random, so that two recoveries from one backup differ
+  friend bool operator==(const ClusterGeneration&, const ClusterGeneration&) = default;
+};
+BOOST_DESCRIBE_STRUCT(ClusterGeneration, (), (number, id))
+
 /// A cluster is managed if it has this row.
 struct ClusterTrust {
   std::vector<CertificateAuthority> authorities{};  // oldest first; never empty
@@ -34,14 +42,22 @@ struct ClusterTrust {
   std::vector<RevokedKey> revoked{};
   std::string region{};
   Duration certificate_ttl{};
-  std::string gossip_key{};  // the first one, in base64, for a restore on a new machine
+  std::string gossip_key{};  // encrypts gossip; in base64
   bool readmits = false;     // restored from a backup, which may lack clients that have a certificate
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
+  ClusterGeneration generation{};
+  WallTime generation_time{};                 // when it began
+  std::vector<std::string> former_servers{};  // the RPC addresses of the servers that it has left behind
+  /// All keys that gossip accepts, `gossip_key` first. While it is empty, the servers' keyring files count.
+  std::vector<std::string> gossip_keyring{};
+  bool gossip_keyring_exposed = false;      // a removed server knows it, so the leader replaces it
+  std::vector<std::string> server_names{};  // further DNS names and IP addresses in the servers' certificates
 };
 BOOST_DESCRIBE_STRUCT(ClusterTrust, (),
                       (authorities, servers, revoked, region, certificate_ttl, gossip_key, readmits, create_index,
-                       modify_index))
+                       modify_index, generation, generation_time, former_servers, gossip_keyring,
+                       gossip_keyring_exposed, server_names))
 
 /// A machine, identified by its key.
 struct ClusterMember {
@@ -61,11 +77,12 @@ struct ClusterMember {
   bool leaving = false;       // a server that may no longer be a Raft peer
   std::uint64_t create_index = 0;
   std::uint64_t modify_index = 0;
+  WallTime join_time{};  // not set if it joined while a server ran release 0.5.0
 };
 BOOST_DESCRIBE_STRUCT(ClusterMember, (),
                       (key_id, public_key, name, server, http_address, rpc_address, serf_address, certificate,
                        generation, expiration_time, renew_time, token_id, accessor_id, leaving, create_index,
-                       modify_index))
+                       modify_index, join_time))
 
 struct JoinToken {
   std::string id{};  // the beginning of `secret_hash`

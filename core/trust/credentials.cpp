@@ -6,6 +6,7 @@
 #include "core/crypto/certificate.hpp"
 #include "core/describe/json.hpp"
 #include "core/trust/authority.hpp"
+#include "core/trust/generation.hpp"
 
 namespace core::trust {
 
@@ -54,6 +55,7 @@ Peer::Peer(std::string shown) : chain(std::move(shown)) {
   if (const auto subject = crypto::subject_of(chain)) {
     key_id = key_id_of(subject->public_key);
     common_name = subject->common_name;
+    generation = parse_generation(subject->organization);
   }
 }
 

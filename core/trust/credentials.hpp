@@ -36,11 +36,12 @@ struct Credentials {
   Duration certificate_ttl{};
   std::string authorities{};  // the trusted CAs
   std::vector<TrustedServer> servers{};
-  std::vector<std::string> revoked{};  // key IDs
+  std::vector<std::string> revoked{};   // key IDs
+  std::uint64_t newest_generation = 0;  // the highest number that this machine has met
 };
 BOOST_DESCRIBE_STRUCT(Credentials, (),
                       (index, key_id, name, server, region, certificate, expiration_time, certificate_ttl, authorities,
-                       servers, revoked))
+                       servers, revoked, newest_generation))
 
 /// Requires a managed cluster.
 Credentials credentials_of(const state::State& state, const model::ClusterMember& member);
@@ -55,6 +56,7 @@ struct Peer {
   std::string chain;
   std::string key_id;  // empty if it showed no certificate
   std::string common_name;
+  model::ClusterGeneration generation;  // that its certificate claims
 };
 /// Returns the peer's role_name(), or why it is refused. `state` is null on a client.
 std::expected<std::string, std::string> admit(const Credentials& own, const state::State* state, const Peer& peer);
