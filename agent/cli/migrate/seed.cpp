@@ -17,26 +17,15 @@
 #include "agent/cli/operator/nomad_archive.hpp"
 #include "core/base/address.hpp"
 #include "core/base/rng.hpp"
-#include "core/server/consensus/snapshots.hpp"
+#include "core/server/founding/stored_state.hpp"
 #include "core/server/start/peers_file.hpp"
-#include "core/storage/snapshots.hpp"
 
 namespace agent::cli::migrate {
 namespace {
 
 constexpr const char* seeded_marker = "imported";
-constexpr std::size_t seed_chunk_bytes = std::size_t{256} << 10;
 
-std::expected<void, std::string> sync_seed_folder(const std::filesystem::path& folder) {
-  const int descriptor = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  const bool is_synced = descriptor >= 0 && ::fsync(descriptor) == 0;
-  const std::error_code error(errno, std::generic_category());
-  if (descriptor >= 0) ::close(descriptor);
-  if (!is_synced) return std::unexpected(fmt::format("sync {}: {}", folder.string(), error.message()));
-  return {};
-}
-
-// The server finds a snapshot and peers.json, as after an outage.
+// The server finds a snapshot, and peers.json if the seed has one, as after an outage.
 std::expected<void, std::string> fill_seed_folder(const Seed& seed, const std::filesystem::path& folder) {
   const std::filesystem::path raft = folder / "raft", snapshots = raft / "snapshots";
   std::error_code error;
@@ -48,15 +37,26 @@ std::expected<void, std::string> fill_seed_folder(const Seed& seed, const std::f
                                                                       {folder / seeded_marker, ""},
                                                                       {raft / core::server::peers_file, seed.peers},
                                                                       {snapshots / seed.snapshot_name, seed.snapshot}};
-  for (const auto& [path, bytes] : files)
+  for (const auto& [path, bytes] : files) {
+    if (bytes.empty() && path.filename() == core::server::peers_file) continue;
     if (const auto written = write_new_file({}, path, bytes); !written)
       return std::unexpected(fmt::format("write {}: {}", path.string(), written.error()));
+  }
   for (const std::filesystem::path& one : {snapshots, raft, folder})
-    if (auto synced = sync_seed_folder(one); !synced) return synced;
+    if (auto synced = sync_folder(one); !synced) return synced;
   return {};
 }
 
 }  // namespace
+
+std::expected<void, std::string> sync_folder(const std::filesystem::path& folder) {
+  const int descriptor = ::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  const bool is_synced = descriptor >= 0 && ::fsync(descriptor) == 0;
+  const std::error_code error(errno, std::generic_category());
+  if (descriptor >= 0) ::close(descriptor);
+  if (!is_synced) return std::unexpected(fmt::format("sync {}: {}", folder.string(), error.message()));
+  return {};
+}
 
 std::expected<Seed, std::string> make_seed(Call& call, const SeedOptions& options) {
   if (!core::Address::parse(options.rpc_address))
@@ -80,14 +80,9 @@ Seed seed_of(const core::state::State& state, const std::string& rpc_address) {
   Seed seed;
   seed.server_id = core::Rng(high << 32U | entropy()).uuid();
   seed.peers = pretty(boost::json::array{Json(boost::json::object{{"id", seed.server_id}, {"address", rpc_address}})});
-  core::raft::SnapshotMeta meta;
-  meta.index = meta.configuration_index = {state.log_index()};
-  meta.term = {1};
-  meta.configuration.servers.push_back({seed.server_id, rpc_address});
-  const auto snapshot = core::server::snapshot_of(state, meta, seed_chunk_bytes);
-  seed.snapshot_name = fmt::format("{:020}-{:020}.snapshot", meta.index.value, meta.term.value);
-  seed.snapshot = core::storage::encode_header(*snapshot);
-  for (const auto& chunk : snapshot->chunks) seed.snapshot += *chunk;
+  auto [name, bytes] = core::server::first_snapshot(state, seed.server_id, rpc_address);
+  seed.snapshot_name = std::move(name);
+  seed.snapshot = std::move(bytes);
   return seed;
 }
 
@@ -98,7 +93,7 @@ std::expected<void, std::string> write_seed(const Seed& seed, const std::string&
     if (auto filled = fill_seed_folder(seed, fresh); !filled) return filled;
     std::filesystem::rename(fresh, folder, error);  // this replaces only an empty folder
   }
-  if (!error) return sync_seed_folder(folder / "..");
+  if (!error) return sync_folder(folder / "..");
   const std::string why = fmt::format("cannot create {}: {}", server_dir, error.message());
   std::filesystem::remove_all(fresh, error);
   return std::unexpected(why);

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <expected>
+#include <filesystem>
 #include <string>
 
 #include "agent/cli/call.hpp"
@@ -37,5 +38,6 @@ Seed seed_of(const core::state::State& state, const std::string& rpc_address);
 /// Creates the server's folder in one step. Does nothing if the folder was seeded before, and fails if it has anything
 /// else in it.
 std::expected<void, std::string> write_seed(const Seed& seed, const std::string& server_dir);
+std::expected<void, std::string> sync_folder(const std::filesystem::path& folder);
 
 }  // namespace agent::cli::migrate

@@ -13,8 +13,7 @@
 #include "agent/cli/files.hpp"
 #include "agent/cli/operator/state_json.hpp"
 #include "core/base/address.hpp"
-#include "core/server/consensus/entries.hpp"
-#include "core/server/consensus/snapshots.hpp"
+#include "core/server/founding/stored_state.hpp"
 #include "core/server/start/peers_file.hpp"
 #include "core/storage/frame.hpp"
 #include "core/storage/snapshots.hpp"
@@ -152,29 +151,14 @@ int raft_state(Call& call) {
                  "not committed.");
   const auto directory = opened(call);
   if (!directory) return directory.error();
-  core::state::State state;
-  std::uint64_t applied = 0;
-  if (directory->snapshot) {
-    auto restored = core::server::open_snapshot(*directory->snapshot);
-    if (!restored) return call.fail("Error reading the snapshot: " + restored.error());
-    state = std::move(*restored);
-    applied = directory->snapshot->meta.index.value;
-  }
+  const std::uint64_t applied = directory->snapshot ? directory->snapshot->meta.index.value : 0;
   const auto wanted = static_cast<std::uint64_t>(std::max<std::int64_t>(0, last_index));
   if (wanted != 0 && (wanted < applied || wanted > directory->last().value))
     return call.fail(fmt::format("Invalid -last-index value {}: this directory has indexes from {} to {}", wanted,
                                  std::max<std::uint64_t>(applied, 1), directory->last().value));
-  for (const raft::Entry& entry : directory->log.entries) {
-    if (entry.index.value <= applied || !core::server::is_command(entry)) continue;
-    if (wanted != 0 && entry.index.value > wanted) break;
-    const auto decoded = core::server::decode_command(entry);
-    if (decoded) state.raise_level(decoded->level);
-    if (decoded)
-      state.apply(entry.index.value, *decoded->command);
-    else if (decoded.error().newer)
-      return call.fail(fmt::format("Error reading entry {}: {}", entry.index.value, decoded.error().error));
-  }
-  call.output(pretty(state_json(state)));
+  const auto state = core::server::replay_log(directory->snapshot, directory->log.entries, wanted);
+  if (!state) return call.fail("Error reading " + state.error());
+  call.output(pretty(state_json(*state)));
   return 0;
 }
 

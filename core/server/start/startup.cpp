@@ -127,7 +127,7 @@ void Startup::take_identity(Turn& turn, const world::DirectoryRead& read) {
   if (!found_.gossip.keyring) return;
   if (const auto keys = Membership::read_keyring(*found_.gossip.keyring); !keys)
     return cannot_start(turn, "failed to read the gossip keyring: " + keys.error());
-  if (!config_.gossip_key.empty())
+  if (!config_.gossip_key.empty() && !config_.is_managed)
     turn.log(world::LogLevel::warn, "nomad", "keyring exists but -encrypt given, using keyring");
 }
 
@@ -150,7 +150,8 @@ std::expected<std::vector<world::DiskOp>, std::string> Startup::take_peers(Turn&
     if (!earlier) return std::unexpected(at(recovery_file) + ": " + earlier.error());
     recovery_ = std::move(*earlier);
   }
-  if (!recovery_ && !found_.peers) return ops;
+  const bool may_be_founder = config_.is_managed && !found_.had_log && !storage::Wal::holds_a_log(found_.log);
+  if (!recovery_ && !found_.peers && !may_be_founder) return ops;
   // Consensus::recover reports a damaged log or snapshot.
   auto wal = storage::Wal({.directory = log_directory(config_)}).recover(found_.log);
   auto snapshot = storage::SnapshotStore({.directory = snapshot_directory(config_)}).recover(found_.snapshots);
@@ -175,6 +176,10 @@ std::expected<std::vector<world::DiskOp>, std::string> Startup::take_peers(Turn&
     }
     ops.emplace_back(world::Rename{at(peers_file), at(used_peers_file)});
     ops.emplace_back(world::SyncDirectory{folder});
+  } else if (!recovery_) {
+    // `nomad cluster` gives the first server a snapshot that names only itself. It has had no log to lose.
+    if (meta && meta->configuration.servers.size() == 1 && meta->configuration.contains(id_))
+      recovery_ = recover_with(meta->configuration, {}, meta);
   } else if (!concerns(*recovery_, wal->state.entries, meta)) {
     recovery_.reset();
     ops.emplace_back(world::Remove{at(recovery_file)});
