@@ -5,7 +5,10 @@
 namespace core::agent {
 
 ServerHalf::ServerHalf(const Config& config, Rng& rng, Calls& calls) : section_(calls.new_section()) {
-  if (config.server) server_.emplace(*config.server, rng.fork(), section_);
+  if (!config.server) return;
+  server::Config own = *config.server;
+  own.is_managed = !config.credentials.empty();
+  server_.emplace(std::move(own), rng.fork(), section_);
 }
 
 const server::Server* ServerHalf::operator->() const {
@@ -27,6 +30,7 @@ void ServerHalf::feed(Turn& turn, const world::DirectoryRead& read) {
 
 void ServerHalf::run(Turn& turn, base::FunctionRef<void(server::Effects&)> call) {
   check(server_.has_value(), "the agent has a server");
+  if (is_halted_) return;
   const std::size_t from = turn.out.size();
   server::Effects effects{turn.out, outputs_.back_end(), touched_};
   call(effects);

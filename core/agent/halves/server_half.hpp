@@ -78,6 +78,10 @@ class ServerHalf {
     feed(turn, std::move(question));
   }
 
+  /// From now on the server gets no event, so it sends, writes and answers nothing more.
+  void halt() { is_halted_ = true; }
+  bool is_halted() const { return is_halted_; }
+
   bool has_output() const { return !outputs_.empty(); }
   server::Output take_output() { return outputs_.take(); }
   bool has_touched() const { return !touched_.empty(); }
@@ -92,7 +96,7 @@ class ServerHalf {
   void on(Turn& turn, const world::StreamReceived& event);
   void on(Turn& turn, const world::StreamClosed& event);
   void wake(Turn& turn);
-  Instant deadline() const { return server_ ? server_->deadline() : Instant::never(); }
+  Instant deadline() const { return server_ && !is_halted_ ? server_->deadline() : Instant::never(); }
 
  private:
   void run(Turn& turn, base::FunctionRef<void(server::Effects&)> call);
@@ -103,6 +107,7 @@ class ServerHalf {
   base::Queue<server::Output> outputs_;
   std::vector<state::Touched> touched_;
   std::set<world::StreamId> accepted_;  // streams accepted on the Serf port
+  bool is_halted_ = false;
 };
 
 }  // namespace core::agent

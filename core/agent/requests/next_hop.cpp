@@ -32,7 +32,7 @@ void NextHop::on(Turn& turn, const Routed<api::ToLeader>& routed) {
   if (must_forward && request.hops >= max_hops) return replies_.fail(turn, request.caller, 500, "No cluster leader");
   if (!server_) {
     const auto to = known_servers_.at(0);
-    if (!to) return replies_.fail(turn, request.caller, 500, "No known servers");
+    if (!to) return replies_.fail(turn, request.caller, 500, known_servers_.explain("No known servers"));
     // A server may answer pings but not reach the leader, and the client would notice only at its next heartbeat.
     if (forwarder_.is_stalled(turn.now.instant, *to))
       return send(turn, std::move(request), {.server = known_servers_.at(1).value_or(*to)}, 0);
@@ -80,7 +80,7 @@ void NextHop::failed(Turn& turn, ApiRequest& request, const wire::rpc::Failure& 
   if (const auto to = next < max_servers_tried ? known_servers_.at(next) : std::nullopt)
     return send(turn, std::move(request), {.server = to}, next + 1);
   if (is_for_node) return replies_.no_path_to_node(turn, request.caller);
-  replies_.fail(turn, request.caller, 500, failure.message);
+  replies_.fail(turn, request.caller, 500, known_servers_.explain(failure.message));
 }
 
 }  // namespace core::agent

@@ -19,4 +19,11 @@ std::optional<Address> KnownServers::at(std::size_t attempt) const {
   return std::nullopt;
 }
 
+std::string KnownServers::explain(const std::string& error) const {
+  if (config_.superseded.empty()) return error;
+  return error + ". This machine's server is stopped, because " + config_.superseded +
+         ". Run `nomad cluster recover` on the server whose state is to be kept, and `nomad cluster rejoin` on the "
+         "others";
+}
+
 }  // namespace core::agent

@@ -18,6 +18,8 @@ class KnownServers {
 
   /// Returns the server for this attempt (counted from 0), or nullopt once all have been tried.
   std::optional<Address> at(std::size_t attempt) const;
+  /// Adds to the error that no server was reached why this machine's own one is off, if it is.
+  std::string explain(const std::string& error) const;
 
  private:
   const Config& config_;

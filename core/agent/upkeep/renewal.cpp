@@ -6,9 +6,15 @@
 #include "core/agent/world_calls.hpp"
 #include "core/base/backoff.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/machine_warnings.hpp"
 #include "core/server/world_effects.hpp"
 
 namespace core::agent {
+namespace {
+
+constexpr Duration direct_interval = 1s;
+
+}  // namespace
 
 void Renewal::on(Turn& turn, const Started& /*started*/) {
   if (admissions_.own()) ask_at_ = turn.now.instant;
@@ -25,17 +31,44 @@ void Renewal::wake(Turn& turn) {
   if (ask_at_ <= turn.now.instant) ask_servers(turn);
 }
 
+bool Renewal::settle(Turn& turn) {
+  if (admissions_.take_news()) store(turn);
+  return false;
+}
+
+std::optional<Address> Renewal::next_other_server() {
+  if (server_ == nullptr || !*server_ || (*server_)->has_caught_up()) return std::nullopt;
+  const trust::Credentials& own = *admissions_.own();
+  for (std::size_t left = own.servers.size(); left > 0; --left)
+    if (const auto& server = own.servers[servers_asked_++ % own.servers.size()]; server.key_id != own.key_id)
+      return Address::parse(server.rpc_address);
+  return std::nullopt;
+}
+
 void Renewal::ask_servers(Turn& turn) {
   const trust::Credentials& own = *admissions_.own();
+  const auto other = next_other_server();
   api::Request request{.method = "GET", .target = "/v1/cluster/credentials/" + own.key_id};
   if (question_ != Question::leaders) request.target += "?stale";
   // The wait limits how long a server that is cut off from the others is relied on.
-  if (question_ == Question::next)
+  if (question_ == Question::next && !other)
     request.target += fmt::format("&index={}&wait={}s", std::max<std::uint64_t>(own.index, 1),
                                   std::clamp<Duration>(own.certificate_ttl / 10, 5s, 5min) / 1s);
   if (question_ == Question::readmission)
     request = {.method = "PUT", .target = "/v1/cluster/readmit", .body = own.certificate};
   ask_at_ = Instant::never();
+  if (other) {
+    const auto then = [this](Turn& later, RpcAnswer& answer) {
+      const auto* const reply = base::get_if<wire::rpc::ApiReply>(&answer.body);
+      answered(later, reply != nullptr ? *reply : wire::rpc::ApiReply{.status = 500});
+      ask_at_ = later.now.instant + direct_interval;
+    };
+    rpc_->call(
+        turn, *other,
+        {"this machine's credentials", wire::rpc::ApiForward{request.method, request.target, {}, request.body, "", 1}},
+        then);
+    return;
+  }
   turn.route({.caller = local_caller(turn, calls_, "this machine's next certificate",
                                      [this](Turn& later, LocalAnswer& answer) { answered(later, answer.reply); }),
               .request = std::move(request),
@@ -53,6 +86,7 @@ void Renewal::answered(Turn& turn, const wire::rpc::ApiReply& reply) {
     turn.log(world::LogLevel::error, "agent", "this machine's certificate cannot be renewed",
              {{"error", reply.body.data}});
   if (!found) return;
+  found->newest_generation = own.newest_generation;
   question_ = found->index < own.index && asked != Question::leaders ? Question::leaders : Question::next;
   if (question_ == Question::leaders || trust::credentials_text(*found) == trust::credentials_text(own)) return;
   if (found->certificate != own.certificate) {
@@ -70,6 +104,7 @@ void Renewal::store(Turn& turn) {
   for (world::FileContents& file : trust::files_of(*admissions_.own()))
     server::replace_file(batch.ops, trust::folder, file.name.c_str(), std::move(file.bytes));
   ask(turn, calls_, std::move(batch), no_limit, [this](Turn& later, const world::DiskBatchDone& done) {
+    later.notify(WarningChanged{model::machine_warning::renewal_failed, done.error});
     if (done.error.empty()) return;
     later.log(world::LogLevel::warn, "agent", "failed to store the new certificate; retrying", {{"error", done.error}});
     store_at_ = later.now.instant + 30s;
