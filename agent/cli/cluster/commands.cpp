@@ -65,10 +65,11 @@ int machine_list(Call& call) {
   if (!call.parse_flags_only()) return call.exit();
   const auto machines = call.api().get("/v1/cluster/members");
   if (!machines) return call.fail("Error listing the members: " + machines.error().text);
-  std::vector<Row> rows{{"Name", "Role", "Key", "CA", "Certificate Expires"}};
+  std::vector<Row> rows{{"Name", "Role", "Key", "CA", "Certificate Expires", "Status"}};
   for (const Json& one : items(*machines))
     rows.push_back({text(one, "Name"), text(one, "Role") + (truth(one, "Leaving") ? " (leaving)" : ""),
-                    limit(text(one, "KeyID"), 12), std::to_string(number(one, "Generation")), expiry_of(call, one)});
+                    limit(text(one, "KeyID"), 12), std::to_string(number(one, "Generation")), expiry_of(call, one),
+                    text(one, "Status")});
   std::sort(rows.begin() + 1, rows.end());
   return call.print(*machines, format_table(rows));
 }
@@ -130,7 +131,7 @@ constexpr Command cluster_commands[] = {
      .arguments = options,
      .synopsis = "Add this machine to a cluster",
      .help = "Creates a key, gets a certificate for it with a join token, and starts the service. It can be run\n"
-             "again with the same token.",
+             "again with the same token. On a copy of a member's disk, -name makes it a new member.",
      .run = join_cluster,
      .asks = false,
      .examples = "nomad cluster join -server\nnomad cluster join -token-file token.txt"},
@@ -138,13 +139,37 @@ constexpr Command cluster_commands[] = {
      .arguments = "[options] <name>",
      .synopsis = "Drain and remove a machine",
      .help = "Drains the machine, removes it and revokes its key, also if it is dead. Refuses to remove a server\n"
-             "that the quorum needs. On that machine itself, it also does what `cluster reset` does.",
+             "that the quorum needs. After a server's removal, the others replace the gossip key. On that machine\n"
+             "itself, it also does what `cluster reset` does.",
      .run = leave},
     {.name = "cluster members",
      .arguments = options,
      .synopsis = "List the cluster's machines",
-     .help = "Lists the machines whose keys are admitted, whether they run or not.",
+     .help = "Lists the machines whose keys are admitted, whether they run or not. The status is that of the\n"
+             "machine's node, or `no node`, `server only`, `not a peer` (of Raft) or `leaving`.",
      .run = machine_list},
+    {.name = "cluster move",
+     .arguments = options,
+     .synopsis = "Give this member a new address or new hardware",
+     .help = "Stores this machine's ID and address, and restarts the service. It is needed for an address on another\n"
+             "network, and for a disk in another machine. The previous machine must never run again.",
+     .run = move_machine,
+     .asks = false,
+     .examples = "nomad cluster move -advertise 10.1.0.5"},
+    {.name = "cluster recover",
+     .arguments = options,
+     .synopsis = "Recover a cluster that has lost its quorum",
+     .help = "Makes this server the only one, with its own state, and starts it. Refuses while the cluster has a\n"
+             "leader. The other servers stop writing when they meet it, and keep their state.",
+     .run = recover,
+     .asks = false},
+    {.name = "cluster rejoin",
+     .arguments = options,
+     .synopsis = "Return this server to a recovered cluster",
+     .help = "On a server that has stopped because the cluster was recovered or restored elsewhere: moves its\n"
+             "state aside, and starts it. It then copies the cluster's state.",
+     .run = rejoin,
+     .asks = false},
     {.name = "cluster reset",
      .arguments = options,
      .synopsis = "Delete this machine's membership",
@@ -156,9 +181,11 @@ constexpr Command cluster_commands[] = {
      .arguments = "[options] <file>",
      .synopsis = "Recover a cluster that has lost its servers",
      .help = "Makes this machine the only server of the cluster in a backup, and starts it. Clients reconnect and\n"
-             "keep the tasks that the backup knows. An existing server state is moved aside.",
+             "keep the tasks that the backup knows. Refuses while the cluster has a leader. An existing server\n"
+             "state is moved aside; `cluster recover` keeps it instead.",
      .run = restore,
-     .asks = false},
+     .asks = false,
+     .examples = "nomad cluster restore -check backup.snap\nnomad cluster restore backup.snap"},
     family("cluster token", "Manage join tokens"),
     {.name = "cluster token create",
      .arguments = options,

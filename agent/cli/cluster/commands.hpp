@@ -7,12 +7,19 @@ namespace agent::cli::cluster {
 
 // founding.cpp
 int init(Call& call);
+
+// recovery.cpp
+int recover(Call& call);
+int rejoin(Call& call);
 int restore(Call& call);
 
 // membership.cpp
 int join_cluster(Call& call);
 int leave(Call& call);
 int reset(Call& call);
+
+// moving.cpp
+int move_machine(Call& call);
 
 // commands.cpp
 std::span<const Command> cluster_family();

@@ -1,82 +1,61 @@
-// `cluster init` and `cluster restore` build the first server's state before it starts. So it never listens without
-// ACLs, and no client meets a cluster that lacks its allocations.
+#include "agent/cli/cluster/founding.hpp"
+
 #include <fmt/format.h>
 #include <filesystem>
-#include <set>
 #include "agent/cli/cluster/commands.hpp"
-#include "agent/cli/cluster/machine.hpp"
 #include "agent/cli/files.hpp"
 #include "agent/cli/migrate/seed.hpp"
 #include "agent/cli/setup/certificates.hpp"
-#include "core/base/base64.hpp"
-#include "core/base/release.hpp"
 #include "core/base/text.hpp"
-#include "core/crypto/certificate.hpp"
-#include "core/server/archive/restore_commands.hpp"
-#include "core/server/consensus/entries.hpp"
-#include "core/server/consensus/snapshots.hpp"
 #include "core/trust/authority.hpp"
 #include "core/trust/invitation.hpp"
 
 namespace agent::cli::cluster {
 namespace {
 
-namespace state = core::state;
-namespace trust = core::trust;
-
-// While this file exists, the credentials belong to no cluster that has ever run.
-constexpr const char* unfinished_file = "unfinished";
-
-std::string random_uuid() {
-  std::string out = core::base::hex_of_bytes(random_secret().substr(0, 16));
-  for (const std::size_t at : {8U, 13U, 18U, 23U}) out.insert(at, "-");
-  return out;
+Done move_folder(const std::string& from, const std::string& to) {
+  std::error_code error;
+  std::filesystem::rename(from, to, error);
+  if (error) return std::unexpected(fmt::format("move {}: {}", from, error.message()));
+  return migrate::sync_folder(std::filesystem::path(to).parent_path());
 }
 
-struct Foundation {
-  state::State restored;  // from a backup, if any
-  state::SetClusterTrust trust;
-};
+}  // namespace
 
-// Makes this machine a server of the cluster, in the place of any member with its name or key.
-Done found(Call& call, Machine& machine, core::model::ClusterMember own, Foundation foundation) {
+std::expected<core::server::Founder, std::string> founder_of(Call& call, Machine& machine) {
   const core::WallTime now{call.io().now()};
-  state::SetClusterTrust& first = foundation.trust;
-  if (Done issued = trust::certify(first.trust, own, random_secret(), now); !issued) return issued;
-  const auto token = trust::give_token(own, random_uuid(), random_uuid(), now);
-  std::vector<state::Command> removals;
-  for (const core::model::ClusterMember& other : first.members) {
-    const bool is_revoked =
-        std::ranges::count(first.trust.revoked, other.key_id, &core::model::RevokedKey::key_id) != 0;
-    if (other.key_id != own.key_id && (other.name == own.name || is_revoked))
-      removals.emplace_back(state::RemoveMember{other.key_id});
-    if (other.key_id == own.key_id)
-      removals.emplace_back(state::DeleteRows{{{state::AclTokenRecord{std::make_shared<core::model::AclToken>(
-                                                  core::model::AclToken{.accessor_id = other.accessor_id})}}},
-                                              now});
-  }
-  std::erase_if(first.members, [&](const auto& other) { return other.key_id == own.key_id; });
-  std::vector<state::Command> commands;
-  if (foundation.restored.index() == 0) commands.emplace_back(state::BootstrapAcl{token, 0, now});
-  commands.emplace_back(first);
-  commands.insert(commands.end(), removals.begin(), removals.end());
-  commands.emplace_back(state::AddMember{own, token, now});
+  if (std::string why = core::trust::clock_problem(now); !why.empty()) return std::unexpected(std::move(why));
+  const auto request = machine.request(true, "", std::nullopt);
+  auto member = request ? core::trust::read_join_request(*request) : std::unexpected(request.error());
+  if (!member) return std::unexpected(member.error());
+  const config::AgentConfig& config = machine.config();
+  const std::string client_dir =
+      config.client.state_dir.empty() ? config.data_dir + "/client" : config.client.state_dir;
+  const std::string node_id = read_file({}, client_dir + "/client-id").value_or("");
+  return core::server::Founder{std::move(*member), random_secret(), now, machine.credentials(),
+                               std::string(core::base::trimmed(node_id))};
+}
 
-  state::State& built = foundation.restored;
-  built.raise_level({core::server::known_level(0), NOMAD_VERSION});
-  for (const state::Command& command : commands)
-    if (state::Applied applied = built.apply(built.log_index() + 1, command); !applied.error.empty())
-      return std::unexpected(std::move(applied.error));
-  Done done = machine.store(trust::credentials_of(built, own), first.trust.gossip_key, token.secret_id);
-  if (done) done = migrate::write_seed(migrate::seed_of(built, own.rpc_address), machine.server_dir());
+Done move_state_aside(Call& call, const Machine& machine, const char* command) {
+  if (!file_exists({}, machine.server_dir())) return {};
+  const std::string aside = fmt::format("{}.before-{}-{}", machine.server_dir(), command, call.io().now() / 1'000'000);
+  const Done moved = move_folder(machine.server_dir(), aside);
+  if (moved) call.output("Moved the previous state to " + aside);
+  return moved;
+}
+
+// The previous state stays in its place until everything is written, so that the command can be repeated.
+Done store_founded(Call& call, Machine& machine, core::server::Founded founded, const char* command) {
+  const std::string next = machine.server_dir() + ".next";
+  std::error_code ignored;
+  std::filesystem::remove_all(next, ignored);
+  Done done =
+      migrate::write_seed({founded.server_id, "", founded.snapshot.name, std::move(founded.snapshot.bytes), ""}, next);
+  if (done) done = machine.store(founded.credentials, founded.gossip_key, founded.token);
+  if (done) done = move_state_aside(call, machine, command);
+  if (done) done = move_folder(next, machine.server_dir());
   if (done) call.output(fmt::format("Wrote {} (the cluster's state, with its CA)", machine.server_dir()));
   return done;
-}
-
-std::expected<core::model::ClusterMember, std::string> first_server(Call& call, Machine& machine) {
-  if (std::string why = trust::clock_problem({call.io().now()}); !why.empty()) return std::unexpected(std::move(why));
-  const auto request = machine.request(true, "", std::nullopt);
-  return request ? trust::read_join_request(*request) : std::unexpected(request.error());
 }
 
 Done start_and_invite(Call& call, Machine& machine) {
@@ -101,7 +80,12 @@ Done start_and_invite(Call& call, Machine& machine) {
   return {};
 }
 
-Done create_cluster(Call& call, Machine& machine, core::Duration certificate_ttl) {
+namespace {
+
+// While this file exists, the credentials belong to no cluster that has ever run.
+constexpr const char* unfinished_file = "unfinished";
+
+Done create_cluster(Call& call, Machine& machine, core::model::ClusterTrust settings) {
   if (Done read = machine.read(); !read) return read;
   const bool is_founded = machine.credentials() && file_exists({}, machine.server_dir());
   if (!is_founded && machine.credentials() && !file_exists({}, machine.path(unfinished_file)))
@@ -109,17 +93,16 @@ Done create_cluster(Call& call, Machine& machine, core::Duration certificate_ttl
         "this machine belongs to a cluster. To create another, run `nomad cluster reset` first; to recover lost "
         "servers, see `nomad cluster restore`");
   if (Done unused = is_founded ? Done() : machine.require_unused(); !unused) return unused;
-  const auto own = first_server(call, machine);
-  if (!own) return std::unexpected(own.error());
+  const auto founder = founder_of(call, machine);
+  if (!founder) return std::unexpected(founder.error());
   if (is_founded) {
     call.output("This machine is a server already. Its files stay as they are.");
+    if (!settings.server_names.empty()) call.warn("Warning: -server-name has no effect on an existing cluster");
   } else {
-    core::model::ClusterTrust trusted{.region = machine.config().region,
-                                      .certificate_ttl = certificate_ttl,
-                                      .gossip_key = core::base::to_base64(random_secret())};
-    trust::add_authority(trusted, random_secret(), {call.io().now()});
-    Done done = machine.write(unfinished_file, "");
-    if (done) done = found(call, machine, *own, {{}, {std::move(trusted)}});
+    settings.region = machine.config().region;
+    auto founded = core::server::found_cluster(*founder, std::move(settings));
+    Done done = founded ? machine.write(unfinished_file, "") : std::unexpected(founded.error());
+    if (done) done = store_founded(call, machine, std::move(*founded), "init");
     if (!done) return done;
   }
   std::error_code ignored;
@@ -127,111 +110,25 @@ Done create_cluster(Call& call, Machine& machine, core::Duration certificate_ttl
   return start_and_invite(call, machine);
 }
 
-// Join tokens are left out, because they may have been used since.
-std::expected<Foundation, std::string> read_backup(Call& call, const std::string& path) {
-  const auto file = open_packed_file(call.io(), path);
-  if (!file) return std::unexpected(file.error());
-  Foundation out;
-  out.restored.raise_level({core::server::known_level(0), NOMAD_VERSION});
-  core::model::ClusterTrust& trusted = out.trust.trust;
-  core::server::RestoreCommands source(*file, {random_uuid(), 1 << 20, {call.io().now()}, 0, 0});
-  while (!source.is_done()) {
-    source.run();
-    const auto parts = source.take();
-    if (!parts) return std::unexpected(parts.error());
-    for (const auto& part : *parts) {
-      if (auto applied = out.restored.apply(out.restored.log_index() + 1, *part); !applied.error.empty())
-        return std::unexpected(std::move(applied.error));
-      for (const state::SnapshotEntry& entry : core::base::get<state::RestoreSnapshot>(*part).entries) {
-        if (const auto* const row = core::base::get_if<state::ClusterTrustRecord>(&entry.record)) trusted = *row->trust;
-        if (const auto* const row = core::base::get_if<state::ClusterMemberRecord>(&entry.record))
-          out.trust.members.push_back(*row->member);
-      }
-    }
-  }
-  if (trusted.authorities.empty() || trusted.authorities.back().key.empty())
-    return std::unexpected(
-        "it has no CA key, because it is redacted or not from a managed cluster. To load its jobs into a new cluster, "
-        "use `nomad cluster init` and `nomad operator snapshot restore`");
-  trusted.modify_index = 0;
-  trusted.servers.clear();
-  trusted.readmits = true;
-  return out;
-}
-
-Done require_no_leader(Call& call, const Machine& machine, const state::SetClusterTrust& saved) {
-  std::set<std::string> addresses;
-  for (const auto& member : saved.members)
-    if (member.server) addresses.insert(member.http_address);
-  if (machine.credentials())
-    for (const auto& server : machine.credentials()->servers) addresses.insert(server.http_address);
-  for (const std::string& address : addresses) {
-    // Nothing secret is sent, and the answer can only prevent the restore.
-    Api api(call.io(),
-            {.address = "https://" + address, .tls = {.skip_verify = true}, .patience = std::chrono::seconds(2)});
-    if (const auto leader = api.get("/v1/status/leader"); leader && !text(*leader).empty())
-      return std::unexpected(
-          fmt::format("the server at {} has a leader, so this would create a second cluster. To take a running cluster "
-                      "back to a backup, use `nomad operator snapshot restore`",
-                      address));
-  }
-  return {};
-}
-
-Done restore_cluster(Call& call, Machine& machine, const std::string& path) {
-  if (Done read = machine.read(); !read) return read;
-  auto saved = read_backup(call, path);
-  if (!saved) return std::unexpected(path + ": " + saved.error());
-  core::model::ClusterTrust& trusted = saved->trust.trust;
-  if (const auto& known = machine.credentials()) {
-    if (std::ranges::none_of(trusted.authorities, [&](const auto& one) {
-          return core::crypto::chain_problem(known->certificate, one.certificate).empty();
-        }))
-      return std::unexpected(
-          path + " is from another cluster than this machine; to use it anyway, run `nomad cluster reset` first");
-    // This machine may know of revocations that came after the backup.
-    for (const std::string& key_id : known->revoked)
-      trusted.revoked.push_back({key_id, trusted.authorities.back().generation});
-    trusted.gossip_key = read_file({}, machine.path(trust::gossip_key_file)).value_or(trusted.gossip_key);
-  }
-  if (Done alone = require_no_leader(call, machine, saved->trust); !alone) return alone;
-  const auto own = first_server(call, machine);
-  if (Done stopped = own ? machine.stop() : std::unexpected(own.error()); !stopped) return stopped;
-  if (file_exists({}, machine.server_dir())) {
-    const std::string aside = fmt::format("{}.before-restore-{}", machine.server_dir(), call.io().now() / 1'000'000);
-    std::error_code error;
-    std::filesystem::rename(machine.server_dir(), aside, error);
-    if (error) return std::unexpected(fmt::format("move {}: {}", machine.server_dir(), error.message()));
-    call.output("Moved the previous state to " + aside);
-  }
-  if (std::ranges::count(saved->trust.members, own->rpc_address, &core::model::ClusterMember::rpc_address) == 0)
-    call.warn(fmt::format(
-        "Warning: no server had the address {}, so the clients cannot find this one. Add it to their client.servers",
-        own->rpc_address));
-  if (Done founded = found(call, machine, *own, std::move(*saved)); !founded) return founded;
-  call.output(
-      "Other servers come back by themselves once their `server` folder is empty. Remove machines that are gone "
-      "with\n`nomad cluster leave NAME`, also any that you removed after this backup.");
-  return start_and_invite(call, machine);
-}
-
 }  // namespace
 
 int init(Call& call) {
   Machine machine(call, true);
-  core::Duration ttl = trust::default_certificate_ttl;
+  core::Duration ttl = core::trust::default_certificate_ttl;
   call.flags.add("certificate-ttl", ttl,
                  "Lifetime of the machines' certificates, from 1m to 8760h. Default 2160h (90 days).");
+  std::vector<std::string> names;
+  call.flags.add("server-name", names,
+                 "A further DNS name or IP address in the servers' certificates, such as a load balancer's. Can be "
+                 "repeated.",
+                 "name");
   if (!call.parse_flags_only()) return call.exit();
+  for (const std::string& name : names)
+    if (const std::string why = core::trust::server_name_problem(name); !why.empty())
+      return call.usage(fmt::format("-server-name \"{}\": {}", name, why));
   if (ttl < std::chrono::minutes(1) || ttl > std::chrono::days(365))
     return call.usage("-certificate-ttl must be from 1m to 8760h");
-  return exit_code(call, create_cluster(call, machine, ttl));
-}
-
-int restore(Call& call) {
-  Machine machine(call, true);
-  if (!call.parse_one("<file>")) return call.exit();
-  return exit_code(call, restore_cluster(call, machine, call.args[0]));
+  return exit_code(call, create_cluster(call, machine, {.certificate_ttl = ttl, .server_names = std::move(names)}));
 }
 
 }  // namespace agent::cli::cluster

@@ -1,0 +1,206 @@
+// `cluster recover`, `cluster restore` and `cluster rejoin`. None of them deletes a server's state.
+#include <fmt/format.h>
+#include <unistd.h>
+#include "agent/cli/cluster/commands.hpp"
+#include "agent/cli/cluster/founding.hpp"
+#include "agent/cli/confirm.hpp"
+#include "agent/cli/files.hpp"
+#include "core/server/founding/stored_state.hpp"
+#include "core/trust/authority.hpp"
+#include "core/trust/generation.hpp"
+
+namespace agent::cli::cluster {
+namespace {
+
+using core::server::Backup;
+
+std::expected<Backup, std::string> read_backup(Call& call, const std::string& path) {
+  const auto file = open_packed_file(call.io(), path);
+  auto backup = file ? core::server::open_backup(*file, {call.io().now()}) : std::unexpected(file.error());
+  if (!backup) return std::unexpected(path + ": " + backup.error());
+  return backup;
+}
+
+std::expected<core::state::State, std::string> read_own_state(const Machine& machine) {
+  auto state = core::server::stored_state(read_directory(machine.server_dir() + "/raft/wal"),
+                                          read_directory(machine.server_dir() + "/raft/snapshots"));
+  if (!state) return std::unexpected(fmt::format("read {}: {}", machine.server_dir(), state.error()));
+  return state;
+}
+
+std::expected<Backup, std::string> own_state_as_backup(Call& call, const Machine& machine) {
+  const auto state = read_own_state(machine);
+  if (!state) return std::unexpected(state.error() + ". Use another server, or `nomad cluster restore`");
+  if (core::trust::trust_of(*state) == nullptr)
+    return std::unexpected(
+        "this machine has no server state. Run this on a server that has survived, or use `nomad cluster restore`");
+  const auto archive = core::server::archive_of(*state, {call.io().now()});
+  return archive ? core::server::open_backup(*archive, {call.io().now()}) : std::unexpected(archive.error());
+}
+
+std::string summary_of(const Backup& backup) {
+  const std::size_t jobs = backup.restored.job_count();
+  return fmt::format("{}, index {}, with {} job{} and {} machine{}",
+                     core::trust::generation_name(backup.trust.generation), backup.index, jobs, jobs == 1 ? "" : "s",
+                     backup.members.size(), backup.members.size() == 1 ? "" : "s");
+}
+
+// An address may belong to another cluster by now, whose leader means nothing here.
+bool has_own_leader(Api& api, const Backup& backup) {
+  const auto leader = api.get("/v1/status/leader");
+  if (!leader || text(*leader).empty()) return false;
+  const auto about = api.get("/v1/cluster/ca");
+  if (!about) return about.error().status != 400;
+  return std::ranges::any_of(items(*about, "Authorities"), [&](const Json& one) {
+    return std::ranges::count(backup.trust.authorities, text(one, "Certificate"),
+                              &core::model::CertificateAuthority::certificate) != 0;
+  });
+}
+
+Done require_no_leader(Call& call, const Machine& machine, const Backup& backup) {
+  for (const std::string& address : core::server::witnesses(backup, machine.credentials())) {
+    // Nothing secret is sent, and the answer can only prevent the recovery.
+    Api api(call.io(),
+            {.address = "https://" + address, .tls = {.skip_verify = true}, .patience = std::chrono::seconds(2)});
+    if (has_own_leader(api, backup))
+      return std::unexpected(fmt::format(
+          "the agent at {} has a leader, so this would create a second cluster. To take a running cluster back to a "
+          "backup, use `nomad operator snapshot restore`. To try a backup beside it, use `nomad cluster restore "
+          "-new-cluster`",
+          address));
+  }
+  return {};
+}
+
+// Requires a stopped agent.
+Done take_over(Call& call, Machine& machine, const core::server::Founder& founder, Backup backup, const char* command) {
+  std::vector<std::string> others;
+  for (const core::model::ClusterMember& member : backup.members)
+    if (member.server && member.name != founder.member.name) others.push_back(member.name);
+  auto founded = core::server::begin_generation(founder, std::move(backup));
+  if (!founded) return std::unexpected(founded.error());
+  const std::string generation = core::trust::generation_name(founded->generation);
+  if (Done stored = store_founded(call, machine, std::move(*founded), command); !stored) return stored;
+  call.output(fmt::format("\nThis machine is the only server of {}. All earlier join tokens are revoked.", generation));
+  if (!others.empty())
+    call.output(fmt::format(
+        "The other servers ({}) stop writing when they meet it. Until then a majority of them can accept writes,\n"
+        "which this cluster will not have. Run `nomad cluster rejoin` on each one that returns.",
+        join(others, ", ")));
+  call.output("Remove machines that are gone with `nomad cluster leave NAME`, also any that you had removed before.");
+  return start_and_invite(call, machine);
+}
+
+// Without a terminal there is nobody to ask, and a script of an earlier release must go on.
+std::optional<int> stopped_by_operator(Call& call, bool is_confirmed, const std::string& warning) {
+  call.warn(warning);
+  if (is_confirmed || ::isatty(STDIN_FILENO) == 0) return std::nullopt;
+  return refused(call, "Continue? [y/N]", "Nothing was changed");
+}
+
+Done restore_copy(Call& call, Machine& machine, Backup backup) {
+  if (machine.credentials())
+    return std::unexpected("this machine belongs to a cluster. Use another one, or run `nomad cluster reset` first");
+  if (Done unused = machine.require_unused(); !unused) return unused;
+  const auto founder = founder_of(call, machine);
+  auto founded = founder ? core::server::found_copy(*founder, std::move(backup)) : std::unexpected(founder.error());
+  if (!founded) return std::unexpected(founded.error());
+  if (Done stored = store_founded(call, machine, std::move(*founded), "restore"); !stored) return stored;
+  call.output(
+      "\nThis is a new cluster with its own CA. It cannot reach or disturb the machines of the backup. But it runs "
+      "the\n"
+      "backup's jobs, with their secrets, and accepts its ACL tokens.");
+  return start_and_invite(call, machine);
+}
+
+}  // namespace
+
+int restore(Call& call) {
+  Machine machine(call, true);
+  bool only_checks = false;
+  bool is_copy = false;
+  bool is_confirmed = false;
+  call.flags.add("check", only_checks, "Only prove that the backup can be restored. Changes nothing.")
+      .add("new-cluster", is_copy, "Create a separate cluster with the backup's jobs and data, as for a drill.")
+      .add("yes", is_confirmed, "Do not ask before replacing a newer state.");
+  if (!call.parse_one("<file>")) return call.exit();
+  const std::string& path = call.args[0];
+  auto backup = read_backup(call, path);
+  if (!backup) return exit_code(call, std::unexpected(backup.error()));
+  if (only_checks) {
+    const std::string summary = summary_of(*backup);
+    const Done works = core::server::try_backup(std::move(*backup), {call.io().now()});
+    if (works) call.output(fmt::format("{} can be restored: {}", path, summary));
+    return exit_code(call, works ? works : std::unexpected(path + ": " + works.error()));
+  }
+  if (const Done read = machine.read(); !read) return exit_code(call, read);
+  if (is_copy) return exit_code(call, restore_copy(call, machine, std::move(*backup)));
+  for (const core::model::ClusterMember& member : backup->members)
+    if (member.server) machine.prefer(member.rpc_address);  // where the clients look for a server
+  if (machine.credentials() && !core::server::is_of_cluster(*machine.credentials(), *backup))
+    return call.fail("Error: " + path +
+                     " is from another cluster than this machine; to use it anyway, run `nomad cluster reset` first");
+  if (const Done alone = require_no_leader(call, machine, *backup); !alone) return exit_code(call, alone);
+  if (const auto own = read_own_state(machine); !own || core::server::is_newer_than(*own, *backup)) {
+    const std::string warning =
+        own ? fmt::format(
+                  "Warning: this machine's own state is newer than the backup (index {} against {}). The "
+                  "restored cluster lacks\nwhat was written since. To keep that, use `nomad cluster recover` "
+                  "instead.",
+                  own->index(), backup->index)
+            : "Warning: this machine's own state may be newer than the backup, but cannot be compared: " + own.error();
+    if (const auto code = stopped_by_operator(call, is_confirmed, warning)) return *code;
+  }
+  const auto founder = founder_of(call, machine);
+  const Done stopped = founder ? machine.stop() : std::unexpected(founder.error());
+  return exit_code(call, stopped ? take_over(call, machine, *founder, std::move(*backup), "restore") : stopped);
+}
+
+int recover(Call& call) {
+  Machine machine(call, true);
+  bool is_confirmed = false;
+  call.flags.add("yes", is_confirmed, "Do not ask for confirmation.");
+  if (!call.parse_flags_only()) return call.exit();
+  if (const Done read = machine.read(); !read) return exit_code(call, read);
+  if (!machine.credentials()) return call.fail("Error: this machine is not in a managed cluster");
+  auto own = own_state_as_backup(call, machine);
+  if (const Done alone = own ? require_no_leader(call, machine, *own) : std::unexpected(own.error()); !alone)
+    return exit_code(call, alone);
+  if (const auto code = stopped_by_operator(
+          call, is_confirmed,
+          fmt::format("This machine's state ({}) becomes the cluster's.\nWrites that reached only other servers are "
+                      "lost. If several have survived, use the one with the highest index.",
+                      summary_of(*own))))
+    return *code;
+  const auto founder = founder_of(call, machine);
+  const Done stopped = founder ? machine.stop() : std::unexpected(founder.error());
+  // The agent may have written more until it stopped.
+  own = stopped ? own_state_as_backup(call, machine) : std::unexpected(stopped.error());
+  return exit_code(call,
+                   own ? take_over(call, machine, *founder, std::move(*own), "recover") : std::unexpected(own.error()));
+}
+
+int rejoin(Call& call) {
+  Machine machine(call, false);
+  bool is_confirmed = false;
+  call.flags.add("yes", is_confirmed, "Do not ask if this server has not met a newer generation yet.");
+  if (!call.parse_flags_only()) return call.exit();
+  if (const Done read = machine.read(); !read) return exit_code(call, read);
+  if (!machine.credentials() || !machine.credentials()->server)
+    return call.fail("Error: this machine is not a server of a managed cluster");
+  const bool is_superseded = file_exists({}, machine.server_dir() + '/' + core::trust::superseded_file);
+  if (!is_confirmed && !is_superseded && file_exists({}, machine.server_dir()))
+    if (const auto code = refused(call,
+                                  "This server has not met a newer generation of the cluster, so the others may need "
+                                  "its state. Give that up? [y/N]",
+                                  "Nothing was changed"))
+      return *code;
+  const auto own = machine.request(true, "", std::nullopt);
+  Done done = own ? machine.stop() : std::unexpected(own.error());
+  if (done) done = move_state_aside(call, machine, "rejoin");
+  const auto runs = done ? machine.start() : std::unexpected(done.error());
+  if (runs && *runs) call.output(fmt::format("\n{} is a server again.", machine.credentials()->name));
+  return exit_code(call, runs ? Done() : std::unexpected(runs.error()));
+}
+
+}  // namespace agent::cli::cluster
