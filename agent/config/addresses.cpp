@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "core/base/networks.hpp"
+
 namespace agent::config {
 namespace {
 
@@ -75,13 +77,7 @@ std::optional<std::uint16_t> port_alone(const std::string& text) {
   return address ? std::optional(address->port) : std::nullopt;
 }
 
-bool is_private(const Address& address) {
-  const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(address.ip[i]); };
-  if (address.ip.size() == 16) return (byte(0) & 0xfe) == 0xfc;
-  if (address.ip.size() != 4) return false;
-  return byte(0) == 10 || (byte(0) == 172 && (byte(1) & 0xf0) == 16) || (byte(0) == 192 && byte(1) == 168) ||
-         (byte(0) == 100 && (byte(1) & 0xc0) == 64);
-}
+bool is_private(const Address& address) { return core::base::is_private_address(address); }
 
 std::expected<Addresses, std::string> resolve_addresses(const AgentConfig& config,
                                                         std::span<const InterfaceAddress> host) {

@@ -6,6 +6,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -23,6 +24,10 @@
 #include "agent/config/blocks/vault.hpp"
 #include "core/base/time.hpp"
 #include "core/describe/type.hpp"
+
+namespace core::trust {
+struct Start;
+}  // namespace core::trust
 
 namespace agent::config {
 
@@ -154,7 +159,9 @@ struct AgentConfig {
   std::map<std::string, KeyringBlock> keyring;  // by provider ID: the label, and ".NAME" if the block has a name
   AuditConfig audit_{};
   bool managed = false;
-  std::string credentials{};  // not a key, and not described: see managed.hpp
+  std::string credentials{};                                  // not a key, and not described: see managed.hpp
+  std::string listen_on{};                                    // "advertised" or "all"; see cluster_network.hpp
+  std::shared_ptr<const core::trust::Start> managed_start{};  // like `credentials`
 };
 BOOST_DESCRIBE_STRUCT(AgentConfig, (),
                       (region, datacenter, name, data_dir, plugin_dir, bind_addr, log_level, log_json,
@@ -162,7 +169,7 @@ BOOST_DESCRIBE_STRUCT(AgentConfig, (),
                        enable_syslog, syslog_facility, enable_debug, leave_on_interrupt, leave_on_terminate,
                        disable_update_check, disable_anonymous_signature, http_api_response_headers, ports, addresses,
                        advertise, server, client, plugin, acl, autopilot, tls, telemetry, limits, consul, vault, ui,
-                       sentinel, dev_mode, keyring, audit_, managed))
+                       sentinel, dev_mode, keyring, audit_, managed, listen_on))
 
 }  // namespace agent::config
 

@@ -11,6 +11,7 @@
 
 #include "agent/config/audit.hpp"
 #include "agent/config/byte_size.hpp"
+#include "agent/config/cluster_network.hpp"
 #include "agent/config/dns.hpp"
 #include "agent/config/nomads_names.hpp"
 #include "agent/config/plugins.hpp"
@@ -24,7 +25,7 @@
 #include "core/cloud/metadata.hpp"
 #include "core/describe/compare.hpp"
 #include "core/describe/json.hpp"
-#include "core/trust/credentials.hpp"
+#include "core/trust/start.hpp"
 #include "io-real/net/authority_end.hpp"
 
 namespace agent::config {
@@ -36,9 +37,9 @@ bool is_secret(std::string name) {
   std::erase_if(name, [](char c) { return c == '_' || c == '-'; });
   name = core::base::lower_case(name);
   constexpr std::string_view ends[] = {
-      "token",  "secret",    "secretid",   "secretkey",  "password",    "encrypt",    "auth",   "submissionurl",
-      "apikey", "accesskey", "privatekey", "passphrase", "credentials", "credential", "passwd", "pass",
-      "pwd",    "passwords", "tokens",     "secrets",    "apikeys",     "webhookurl"};
+      "token",  "secret",    "secretid",   "secretkey",  "password",    "encrypt",    "auth",       "submissionurl",
+      "apikey", "accesskey", "privatekey", "passphrase", "credentials", "credential", "passwd",     "pass",
+      "pwd",    "passwords", "tokens",     "secrets",    "apikeys",     "webhookurl", "copycommand"};
   return std::ranges::any_of(ends, [&](std::string_view end) { return name.ends_with(end); });
 }
 
@@ -251,7 +252,9 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
   out.cni_config_dir = config.client.cni_config_dir;
   out.bridge = {config.client.bridge_network_name, config.client.bridge_network_subnet,
                 config.client.bridge_network_hairpin_mode, config.client.bridge_network_subnet_ipv6};
-  out.bind_wildcard_default_host_network = config.client.bind_wildcard_default_host_network;
+  out.bind_wildcard_default_host_network =
+      config.client.bind_wildcard_default_host_network && config.listen_on != "advertised";
+  out.cluster_network = cluster_network(config);
   out.service_discovery = config.client.nomad_service_discovery;
   out.remote_exec = !config.client.disable_remote_exec;
   out.options = config.client.options;
@@ -355,12 +358,18 @@ core::agent::Config core_config(const AgentConfig& config, const Addresses& addr
   }
   out.audit = audit_settings(config.audit_, addresses.advertise_http);
   if (const BackupConfig& backup = config.server.backup; backup.enabled.value_or(config.managed))
-    out.backups = {backup.interval, static_cast<std::uint32_t>(backup.retain)};
+    out.backups = {backup.interval, static_cast<std::uint32_t>(backup.retain), backup.copy_command, backup.copy_timeout,
+                   config.data_dir};
+  out.hides_metrics = !config.listen_on.empty();
   out.credentials = config.credentials;
-  if (const auto own = core::trust::parse_credentials(config.credentials))
+  if (const auto own = core::trust::parse_credentials(config.credentials); own && !config.server.enabled)
     for (const core::trust::TrustedServer& server : own->servers)
-      if (server.key_id != own->key_id)
-        own->server ? out.retry_join.push_back(server.serf_address) : out.client_servers.push_back(server.rpc_address);
+      if (server.key_id != own->key_id) out.client_servers.push_back(server.rpc_address);
+  if (const auto& start = config.managed_start) {
+    out.superseded = start->superseded;
+    if (!start->record.address.empty()) out.interface_ip = start->ip.ip_text();
+    out.lacks_interface_ip = start->lacks_ip;
+  }
   return out;
 }
 

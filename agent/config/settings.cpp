@@ -93,6 +93,9 @@ constexpr Setting rows[] = {
      "In a new region, enables preemption for batch jobs."},
     {"server.default_scheduler_config.preemption_config.service_scheduler_enabled",
      "In a new region, enables preemption for service jobs."},
+    {"server.backup.copy_command",
+     "Program and arguments that copy a backup off the machine. The file's path is added as the last argument."},
+    {"server.backup.copy_timeout", "Time limit for one run of `copy_command`."},
     {"server.backup.enabled",
      "Saves verified snapshots to `backups` in `data_dir` (not in Nomad). Default: true with `managed`."},
     {"server.backup.interval", "Time between scheduled backups."},
@@ -188,7 +191,8 @@ constexpr Setting rows[] = {
      "denylists](../operating/security.md) `driver.allowlist`, `driver.denylist`, `env.denylist`, `user.denylist`, "
      "`user.checked_drivers` and `secrets.env.allowlist`."},
     {"client.chroot_env", "Host paths visible to `exec` and `java` tasks, each mapped to its path in the task."},
-    {"client.network_interface", "Network interface for task ports. Default: the interface of the default route."},
+    {"client.network_interface",
+     "Network interface for task ports. Default: see `listen_on`, or else that of the default route."},
     {"client.network_speed", "Network speed in Mbit/s. 0 uses the detected value."},
     {"client.cpu_total_compute", "Total CPU capacity in MHz. 0 uses the detected value."},
     {"client.memory_total_mb", "Total memory in MB. 0 uses the detected value."},
@@ -317,6 +321,10 @@ constexpr Setting rows[] = {
     {"autopilot.server_stabilization_time",
      "In a new region, how long a server must be healthy before it votes. The third voter does not wait."},
 
+    {"listen_on",
+     "In a managed cluster, `advertised` puts the agent's ports, DNS and the jobs' ports on the address in "
+     "`advertise.rpc`, and overrides `bind_addr`; `all` does not. With either, metrics need a token from a public "
+     "address (not in Nomad)."},
     {"managed",
      "Takes the name, role, region, TLS, ACL and gossip key settings from `cluster` in `data_dir`, which `nomad "
      "cluster init` and `join` write (not in Nomad)."},

@@ -9,6 +9,7 @@
 
 #include "agent/config/audit.hpp"
 #include "agent/config/byte_size.hpp"
+#include "agent/config/cluster_network.hpp"
 #include "agent/config/dns.hpp"
 #include "agent/config/host_values.hpp"
 #include "agent/config/keyring.hpp"
@@ -188,6 +189,9 @@ void check_server(const AgentConfig& config, Problems& out) {
        server.client_introduction.enforcement != "none" && server.client_introduction.enforcement != "warn" &&
            server.client_introduction.enforcement != "strict"},
       {"backup.interval must be at least 1s", server.backup.interval < 1s},
+      {"backup.copy_timeout must be positive", server.backup.copy_timeout <= 0s},
+      {"backup.copy_command must begin with a program",
+       !server.backup.copy_command.empty() && server.backup.copy_command.front().empty()},
       {"backup.retain must be positive", server.backup.retain <= 0},
       {"plan_rejection_tracker.node_threshold must be positive", server.plan_rejection_tracker.node_threshold <= 0},
       {"heartbeat_grace cannot be negative", server.heartbeat_grace < Duration{}},
@@ -325,6 +329,7 @@ Problems validate(const AgentConfig& config) {
   check_discovery("server.server_join.start_join", server_join(config.server).start_join, false, out.warnings);
   check_discovery("client.server_join.retry_join", config.client.server_join.retry_join, true, out.warnings);
   check_discovery("client.servers", config.client.servers, false, out.warnings);
+  if (std::string text = check_listen_on(config); !text.empty()) out.errors.push_back(std::move(text));
   for (std::string& text : check_audit(config)) out.errors.push_back(std::move(text));
   for (std::string& text : check_tls(config.tls)) out.errors.push_back(std::move(text));
   return out;

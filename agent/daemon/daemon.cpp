@@ -53,6 +53,7 @@
 #include "core/cloud/metadata.hpp"
 #include "io-real/host/alloc/alloc_dir.hpp"
 #include "io-real/host/cgroups/task_scope.hpp"
+#include "io-real/host/fingerprint/network_changes.hpp"
 #include "io-real/host/system/mounts.hpp"
 #include "io-real/host/tasks/task_record.hpp"
 #include "io-real/loop/loop.hpp"
@@ -168,6 +169,7 @@ io_real::loop::LoopConfig loop_config(const AgentConfig& config, const config::A
   }
   if (config.client.enabled) out.machine_stops = io_real::host::is_shutting_down;
   out.http = addresses.bind_http;
+  out.binds_absent = config.listen_on == "advertised";
   out.data_dir = folders.data;
   out.log.level = *config::log_level(config.log_level);
   if (config.enable_syslog) out.log.syslog_facility = config::parse_syslog_facility(config.syslog_facility);
@@ -369,7 +371,15 @@ int drive(const Plan& plan, const Host::Config& host_config, Loop& loop) {
                                         [&loop](std::function<void()> then) { loop.when_handled(std::move(then)); });
   else
     host = std::make_unique<CallsThread>(deliver);
+  std::optional<io_real::host::NetworkChanges> network;
+  if (config.client.enabled || config.managed)
+    network.emplace([&](core::world::NetworkChanged changed) {
+      changed.new_address = new_address_of(plan);
+      deliver(std::move(changed));
+    });
   print_banner(config, plan.addresses);
+  if (network && !network->is_watching())
+    loop.log({core::world::LogLevel::warn, "agent", "cannot watch the network; a new address needs a restart", {}});
   try {
     return loop.run(agent, host.get(), recorder->get());
   } catch (const core::base::CheckFailed&) {
@@ -387,6 +397,8 @@ int run(std::span<const std::string> arguments) {
   auto plan = make_plan(arguments);
   if (!plan) return plan.error();
   plan->service = service;
+  if (const std::string refusal = record_start(plan->setup.config); !refusal.empty())
+    return fail("Error starting agent: " + refusal);
   if (const std::string refusal = refusal_of_folders(plan->setup.config); !refusal.empty()) return fail(refusal);
   Folders folders;
   if (const std::string error = prepare_folders(plan->setup.config, folders); !error.empty()) return fail(error);

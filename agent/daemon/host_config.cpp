@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <cerrno>
 #include <utility>
 
 #include <fmt/format.h>
@@ -14,13 +15,17 @@
 #include <boost/json/serialize.hpp>
 
 #include "agent/config/changes.hpp"
+#include "agent/config/cluster_network.hpp"
 #include "agent/config/consul.hpp"
 #include "agent/config/core_config.hpp"
 #include "agent/config/host_values.hpp"
 #include "agent/config/managed.hpp"
 #include "agent/config/plugins.hpp"
 #include "agent/config/tls.hpp"
+#include "agent/daemon/banner.hpp"
 #include "io-real/host/fingerprint/fingerprint.hpp"
+#include "io-real/host/system/files.hpp"
+#include "io-real/net/http/peer_chain.hpp"
 
 namespace agent::daemon {
 
@@ -60,7 +65,19 @@ config::Interfaces host_interfaces() {
   return out;
 }
 
-HostConfig read_and_check(const config::AgentFlags& flags) {
+// A reload takes the address that the start has recorded, and does not wait for the network.
+std::string start_as_member(config::AgentConfig& settings, bool is_reload) {
+  auto facts = config::read_machine_facts(settings.data_dir, is_reload ? config::Interfaces{} : host_interfaces());
+  if (!facts) return facts.error();
+  if (!is_reload)
+    facts->key_at = [](const core::Address& at) {
+      return core::trust::Peer(io_real::net::http::peer_chain(at)).key_id;
+    };
+  const auto start = config::start_managed(settings, *facts);
+  return start ? "" : start.error();
+}
+
+HostConfig read_and_check(const config::AgentFlags& flags, bool is_reload) {
   HostConfig out;
   auto setup = config::load_agent(flags);
   if (!setup) {
@@ -68,7 +85,7 @@ HostConfig read_and_check(const config::AgentFlags& flags) {
     return out;
   }
   out.setup = std::move(*setup);
-  if (std::string why = out.setup.config.managed ? config::add_managed_settings(out.setup.config) : ""; !why.empty()) {
+  if (std::string why = out.setup.config.managed ? start_as_member(out.setup.config, is_reload) : ""; !why.empty()) {
     out.problems.errors = {"Error loading configuration: " + why};
     return out;
   }
@@ -81,13 +98,14 @@ HostConfig read_and_check(const config::AgentFlags& flags) {
 }  // namespace
 
 HostConfig read_host_config(const config::AgentFlags& flags) {
-  HostConfig out = read_and_check(flags);
+  HostConfig out = read_and_check(flags, false);
   if (!out.problems.ok()) return out;
   config::AgentConfig& settings = out.setup.config;
   if (settings.name.empty()) settings.name = host_name();
   const config::Interfaces host = host_interfaces();
   config::take_consul_address_templates(config::consul_environment(), settings.consul);
   config::Problems more = config::fill_in_host_values(settings, host, io_real::net::look_up);
+  config::listen_on_advertised(settings);
   if (auto addresses = config::resolve_addresses(settings, host))
     out.addresses = std::move(*addresses);
   else if (more.ok())
@@ -102,12 +120,28 @@ HostConfig read_host_config(const config::AgentFlags& flags) {
   return out;
 }
 
+std::string record_start(const config::AgentConfig& config) {
+  if (config.managed_start == nullptr) return "";
+  const core::trust::Start& start = *config.managed_start;
+  // A full disk must not keep the agent from starting. The next start then decides the same again.
+  for (const auto& [name, bytes] : start.writes)
+    if (const std::string path = fmt::format("{}/{}/{}", config.data_dir, core::trust::folder, name);
+        !io_real::host::replace_file(path, bytes, true))
+      announce(config, io_real::host::errno_text("WARNING: failed to write " + path, errno));
+  if (!start.notice.empty()) announce(config, start.notice);
+  return start.refusal;
+}
+
+std::string new_address_of(const HostConfig& running) {
+  return running.setup.config.managed ? config::new_address(running.setup.config, host_interfaces()) : "";
+}
+
 std::expected<io_real::loop::Reread, std::string> reread_config(const config::AgentFlags& flags,
                                                                 const HostConfig& running, io_real::loop::Loop& loop) {
   const auto failed = [](const std::string& why) {
     return std::unexpected("==> Failed to reload configuration: " + why);
   };
-  const HostConfig read = read_and_check(flags);
+  const HostConfig read = read_and_check(flags, true);
   if (!read.problems.ok()) return failed(fmt::format("{}", fmt::join(read.problems.errors, "\n")));
   auto tls = config::read_tls(read.as_written.tls);
   if (!tls) return failed(tls.error());

@@ -20,6 +20,11 @@ struct HostConfig {
   config::Problems problems;  // if this contains an error, the other fields are invalid
 };
 HostConfig read_host_config(const config::AgentFlags& flags);
+/// In a managed cluster, stores and prints what was decided for this start. Returns why the agent must not run, or "".
+std::string record_start(const config::AgentConfig& config);
+
+/// See world::NetworkChanged::new_address. From any thread.
+std::string new_address_of(const HostConfig& running);
 
 /// Rereads a running agent's configuration files and logs the changes that need a restart. Does no DNS lookups, so it
 /// never blocks on the network.

@@ -6,6 +6,7 @@
 
 #include "core/agent/clock.hpp"
 #include "core/agent/discovery/consul_search.hpp"
+#include "core/agent/discovery/server_search.hpp"
 #include "core/agent/halves/client_calls.hpp"
 #include "core/agent/halves/server_outputs.hpp"
 #include "core/agent/lifecycle.hpp"
@@ -26,8 +27,12 @@
 #include "core/agent/streams/log_follows.hpp"
 #include "core/agent/telemetry/incidents.hpp"
 #include "core/agent/telemetry/machine_warnings.hpp"
+#include "core/agent/telemetry/port_checks.hpp"
 #include "core/agent/telemetry/problem_watch.hpp"
 #include "core/agent/upkeep/backups.hpp"
+#include "core/agent/upkeep/generations.hpp"
+#include "core/agent/upkeep/gossip_keys.hpp"
+#include "core/agent/upkeep/own_machine.hpp"
 #include "core/agent/upkeep/renewal.hpp"
 #include "core/agent/world_calls.hpp"
 #include "core/parts/parts.hpp"
@@ -66,7 +71,7 @@ struct PartList : parts::Parts<
     parts::Wired<EventFollows,    Config, Calls, ServerHalf, Replies, Identities>,
     parts::Wired<Monitors,        Config, Replies>,
     parts::Wired<AuditLog,        Config, Rng, Calls>,
-    parts::Wired<HttpRequests,    RequestLog, Monitors>,
+    parts::Wired<HttpRequests,    Config, RequestLog, Monitors>,
     parts::Wired<ClientRequests,  ClientHalf, Replies>,
     parts::Wired<Router,          Config, Rng, Calls, ServerHalf, ClientHalf, Replies, Held, ClientRequests>,
     parts::Wired<BlockingQueries, Replies>,
@@ -84,15 +89,20 @@ struct PartList : parts::Parts<
     parts::Wired<Publishing,      Config, Usage>,
     parts::Wired<Incidents>,
     parts::Wired<ProblemWatch,    Config, Calls, ServerHalf>,
-    parts::Wired<MachineWarnings, Config, Calls, ServerHalf, ClientHalf>,
+    parts::Wired<MachineWarnings, Config, Calls, ServerHalf, ClientHalf, Admissions>,
     parts::Wired<Certificate,     Config>,
     parts::Wired<Settings,        Config, ServerHalf, ClientHalf, Replies>,
     parts::Wired<Views,           Config, Calls, ServerHalf, ClientHalf, Settings, Identities, Publishing>,
 
-    parts::Wired<Renewal,         Calls, Admissions>,
+    parts::Wired<Renewal,         Calls, Admissions, ServerHalf, Rpc>,
+    parts::Wired<Generations,     Config, Calls, ServerHalf, Admissions, Rpc>,
+    parts::Wired<GossipKeys,      Config, Calls, ServerHalf, Admissions, Rpc>,
+    parts::Wired<PortChecks,      Config, ServerHalf, Admissions, Rpc>,
     parts::Wired<Backups,         Config, Calls, ServerHalf>,
+    parts::Wired<OwnMachine,      Config, Calls, ClientHalf>,
     parts::Wired<Names,           Config, Calls>,
     parts::Wired<Joiner,          Config, Calls, ServerHalf, ClientHalf, Replies, Names>,
+    parts::Wired<ServerSearch,    ServerHalf, ClientHalf, Admissions, Replies, Joiner>,
     parts::Wired<ConsulPresence,  Config, Rng, Calls>,
     parts::Wired<ConsulSearch,    Config, Calls, ServerHalf, Joiner, ConsulPresence>,
     parts::Wired<Lifecycle,       Config, ServerHalf, ClientHalf, ConsulPresence>> {

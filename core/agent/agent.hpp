@@ -40,8 +40,12 @@ BOOST_DESCRIBE_STRUCT(ConsulSettings, (), (agent, services, auto_join, server_se
 struct BackupSettings {
   Duration interval = 12h;
   std::uint32_t retain = 14;
+  /// Copies a backup off the machine, and gets its path as one more argument. Empty: nothing is copied.
+  std::vector<std::string> copy_command{};
+  Duration copy_timeout = 30min;
+  std::string data_dir{};  // as that command sees it
 };
-BOOST_DESCRIBE_STRUCT(BackupSettings, (), (interval, retain))
+BOOST_DESCRIBE_STRUCT(BackupSettings, (), (interval, retain, copy_command, copy_timeout, data_dir))
 
 /// Records that match a glob of each list are left out.
 struct AuditFilter {
@@ -104,13 +108,21 @@ struct Config {
   std::optional<AuditSettings> audit{};
   /// Until when the CA of this agent's certificate is valid; not set: there is none.
   WallTime ca_ends{};
+  /// Why this machine's server is off: the text of its trust::superseded_file. Otherwise empty.
+  std::string superseded{};
+  /// A request for metrics from a public address needs a token.
+  bool hides_metrics = false;
+  /// In a managed cluster, the advertised IP address if it belongs on an interface, which it does not behind NAT.
+  std::string interface_ip{};
+  bool lacks_interface_ip = false;  // no interface has it at the start
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (node_name, region, datacenter, version, dev, server, client, leave_on_interrupt,
                        leave_on_terminate, log_level, start_join, retry_join, retry_interval, retry_max,
                        rpc_handshake_timeout, rpc_tls, certificate_ends, allowed_origin, client_servers,
                        publish_node_metrics, publish_allocation_metrics, telemetry, enable_debug, consul, vaults, acl,
-                       shown, discovery_environment, consul_identities, credentials, backups, audit, ca_ends))
+                       shown, discovery_environment, consul_identities, credentials, backups, audit, ca_ends,
+                       superseded, hides_metrics, interface_ip, lacks_interface_ip))
 
 class Agent final : public world::Machine {
  public:

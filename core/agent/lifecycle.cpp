@@ -55,6 +55,13 @@ void Lifecycle::on(Turn& turn, const world::Signalled& event) {
   }
 }
 
+void Lifecycle::on(Turn& turn, const world::NetworkChanged& event) {
+  if (event.new_address.empty() || !is<Running>()) return;
+  turn.log(world::LogLevel::warn, "agent", "this machine has a new address; exiting, so that the next start takes it",
+           {{"address", event.new_address}});
+  on(turn, ExitWanted{1, "new address"});
+}
+
 void Lifecycle::on(Turn& turn, const Stopping&) {
   if (const auto* const stopping = base::get_if<StoppingClient>(&state_))
     return client_.feed(turn, client::ShutdownRequested{stopping->machine_stops});

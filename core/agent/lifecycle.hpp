@@ -27,7 +27,10 @@ class Lifecycle {
   /// Reports that the process was paused for `time` before this event (clock.hpp).
   void stood_still(Turn& turn, Duration time);
 
-  using Hooks = parts::Hooks<parts::Timer, parts::Work, world::Signalled, ExitWanted, Stopping, Exiting>;
+  using Hooks =
+      parts::Hooks<parts::Timer, parts::Work, world::Signalled, ExitWanted, Stopping, Exiting, world::NetworkChanged>;
+  /// Exits if the machine has a new address, which an agent takes only at its start.
+  void on(Turn& turn, const world::NetworkChanged& event);
   void on(Turn& turn, const world::Signalled& event);
   void on(Turn& turn, const ExitWanted& event);
   /// Lifecycle sends these two notices, and continues here once all other parts have handled them.

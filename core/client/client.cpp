@@ -21,6 +21,7 @@
 #include "core/client/node/folder_gc.hpp"
 #include "core/client/node/hardware_reload.hpp"
 #include "core/client/node/local_node.hpp"
+#include "core/client/node/network_watch.hpp"
 #include "core/client/node/node_identity.hpp"
 #include "core/client/node/node_metadata.hpp"
 #include "core/client/node/node_warnings.hpp"
@@ -88,6 +89,7 @@ using ClientParts = parts::Parts<
     Wired<NodeMetadata, Config, Calls, Store, LocalNode>,
     Wired<ServiceAttributes, Config, Calls, Store, LocalNode>,
     Wired<HardwareReload, Config, Calls, LocalNode>,
+    Wired<NetworkWatch, Config, LocalNode>,
     Wired<NodeIdentity, Calls, Store, LocalNode>,
     // what allocations use
     Wired<ServerLink, Config, LocalNode, NodeIdentity>,
@@ -127,7 +129,7 @@ using ClientParts = parts::Parts<
     Wired<QuickHeartbeats, Config, Queries, Allocations, Heartbeat, AllocWatch, AllocReports, DnsCatalog>,
     // cleaning up, starting and ending
     Wired<FolderGc, Config, Calls, Allocations, AllocReports>,
-    Wired<CopiedNode, Calls, Store, LocalNode>,
+    Wired<CopiedNode, Config, Calls, Store, LocalNode>,
     Wired<Startup, Config, Calls, Store, LocalNode, CniHost>,
     Wired<UnrecordedTasks, Calls, Startup>,
     Wired<ExternalPlugins, Config, LocalNode, Drivers, Startup>,
@@ -348,6 +350,7 @@ Status Client::status() const {
   return out;
 }
 
+bool Client::is_copy() const { return machine_->get<CopiedNode>().is_refused(); }
 bool Client::has_started() const { return machine_->get<Startup>().is_done(); }
 const model::Node& Client::node() const { return machine_->get<LocalNode>().get(); }
 const std::string& Client::identity() const { return machine_->get<NodeIdentity>().token(); }

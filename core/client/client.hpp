@@ -91,6 +91,17 @@ struct LeaveSettings {
 };
 BOOST_DESCRIBE_STRUCT(LeaveSettings, (), (deadline, force, ignore_system_jobs))
 
+/// The agent's `listen_on` setting.
+enum class ListenOn { unset, all, advertised };
+BOOST_DESCRIBE_ENUM(ListenOn, unset, all, advertised)
+
+/// The network that joins the machines of a managed cluster.
+struct ClusterNetwork {
+  std::string ip{};  // this machine's advertised address; empty if the cluster is not managed
+  ListenOn listen_on = ListenOn::unset;
+};
+BOOST_DESCRIBE_STRUCT(ClusterNetwork, (), (ip, listen_on))
+
 struct Config {
   std::string region = "global";
   std::string datacenter = "dc1";
@@ -154,6 +165,9 @@ struct Config {
   /// How long the servers are to wait for this agent after it is stopped. If it is not set, the leader decides. With
   /// zero, the agent does not announce its stop.
   std::optional<Duration> stop_grace{};
+  ClusterNetwork cluster_network{};
+  /// The node belongs to a member of a managed cluster, so a copy of it must not register under new IDs.
+  bool is_member = false;
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, node_class, node_pool, http_address, tls_enabled, api_tls,
@@ -168,7 +182,7 @@ BOOST_DESCRIBE_STRUCT(Config, (),
 struct MoreOfConfig : Config {};
 BOOST_DESCRIBE_STRUCT(MoreOfConfig, (),
                       (dns, instance, artifact_s3_timeout, artifact_gcs_timeout, artifact_hg_timeout, external,
-                       device_stats_interval, stop_grace))
+                       device_stats_interval, stop_grace, cluster_network, is_member))
 
 struct CheckResult;
 
@@ -247,7 +261,7 @@ struct EventKinds
           world::HostMeasured, world::TaskSocketFailed, VolumeCalled, LookAtHostAgain, world::Computed,
           world::TasksFound, world::TaskAdjusted, world::DnsListening, world::DnsQueried, world::DnsForwarded,
           world::PluginStarted, world::PluginEnded, world::PluginLogged, world::PluginAnswered,
-          world::PluginTaskPrepared, world::PluginTaskReleased, WarningsChanged, StoodStill> {};
+          world::PluginTaskPrepared, world::PluginTaskReleased, WarningsChanged, StoodStill, world::NetworkChanged> {};
 using Event = base::Variant<EventKinds>;
 
 /// What a driver tells of such a wish. Of others the host tells the agent itself.
@@ -305,6 +319,8 @@ class Client {
 
   /// It has read its state, and has taken up its allocations.
   bool has_started() const;
+  /// Another agent runs with this node's IDs, and Config::is_member is set. The client stops its tasks and stays away.
+  bool is_copy() const;
   Status status() const;
   const model::Node& node() const;
   /// What the servers have signed for this node; "" when they have not yet.

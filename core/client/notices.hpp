@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -110,6 +111,14 @@ struct ImpairmentChanged {
   bool is_impaired = false;
 };
 
+/// The node's networks have been set from the host's addresses, at the start or again.
+struct AddressesChanged {
+  std::set<std::string> of_host;                         // see addresses_of(); empty if the node has no main address
+  std::map<std::string, std::set<std::string>> offered;  // as text, by host network
+};
+/// The DNS server has another address on the host.
+struct NameServerMoved {};
+
 /// All notice types, including those from drivers (drivers::News).
 struct NoticeKinds
     : base::Alternatives<HostKnown, ClientStarted, NodeChanged, NodeIdsInUse, NodeIdsReplaced, DriverDetected,
@@ -119,7 +128,7 @@ struct NoticeKinds
                          drivers::NotStarted, drivers::NetworkHeld, drivers::Prefetched, world::TaskStarted,
                          world::TaskExited, world::TaskLost, world::ProgramRan, world::SessionOutput,
                          world::SessionEnded, world::TaskMeasured, DevicesDetected, DevicesReserved, ImpairmentChanged,
-                         DnsCopyInherited> {};
+                         DnsCopyInherited, AddressesChanged, NameServerMoved> {};
 using Notice = base::Variant<NoticeKinds>;
 
 }  // namespace core::client

@@ -41,7 +41,8 @@ struct ListenDns {
 struct DnsListening {
   WorkToken token;
   std::string error;
-  std::string services{};  // the standby's copy (UpdateDnsCopy), with the first listener that is taken over from it
+  std::string services{};      // the standby's copy (UpdateDnsCopy), with the first listener that is taken over from it
+  bool lacks_cgroups = false;  // on the host: the kernel does not tell the cgroups of local senders
 };
 /// Effect: stop listening.
 struct CloseDns {
@@ -129,7 +130,7 @@ BOOST_DESCRIBE_STRUCT(DnsSender, (), (alloc_id, upstream, namespace_, may_forwar
 BOOST_DESCRIBE_STRUCT(SetDnsFallback, (), (domain, alloc_dir, allow_from, upstreams, senders, ttl, acl_enabled))
 BOOST_DESCRIBE_STRUCT(UpdateDnsCopy, (), (services))
 BOOST_DESCRIBE_STRUCT(ListenDns, (), (token, alloc_id, network_namespace, address))
-BOOST_DESCRIBE_STRUCT(DnsListening, (), (token, error, services))
+BOOST_DESCRIBE_STRUCT(DnsListening, (), (token, error, services, lacks_cgroups))
 BOOST_DESCRIBE_STRUCT(CloseDns, (), (alloc_id))
 BOOST_DESCRIBE_STRUCT(DnsQueried, (), (query, alloc_id, from, is_local, cgroup, labels, type, message_id))
 BOOST_DESCRIBE_STRUCT(DnsRecord, (), (name, type, address, target))

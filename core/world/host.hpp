@@ -70,6 +70,13 @@ struct HostFingerprinted {
   std::string boot_id{};                           // another one after each start of the machine
   bool has_systemd = false;
 };
+/// Event: the host has gained or lost an address that is not link-local, or its default route has another interface.
+struct NetworkChanged {
+  std::vector<NetworkInterface> interfaces;
+  std::string default_interface;
+  /// The IP address that the agent would advertise if it started now, if that is not the one it has.
+  std::string new_address{};
+};
 
 struct TaskKey {
   std::string alloc_id;
@@ -288,6 +295,7 @@ BOOST_DESCRIBE_STRUCT(HostFingerprinted, (),
                       (token, hostname, attributes, cpu_mhz, cpu_cores, memory_mb, disk_mb, interfaces,
                        default_interface, is_root, environment, probes, files, network_namespaces, usable_cores,
                        boot_id, has_systemd))
+BOOST_DESCRIBE_STRUCT(NetworkChanged, (), (interfaces, default_interface, new_address))
 BOOST_DESCRIBE_STRUCT(TaskKey, (), (alloc_id, task))
 BOOST_DESCRIBE_STRUCT(TaskHandle, (),
                       (pid, start_ticks, boot_id, container, address, address_ipv6, in_named_network, reports_shutdown,

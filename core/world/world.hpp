@@ -32,7 +32,7 @@ struct EventKinds
           TcpConnected, NetworkNamespaceMade, NetworkNamespaceRemoved, SessionOutput, SessionEnded, HostMeasured,
           TaskMeasured, ApiReceived, StreamSecured, TaskSocketFailed, ProcessInspected, MetricsDumpRequested,
           ReloadEnded, LoopWasSlow, TasksFound, TaskAdjusted, DnsListening, DnsQueried, DnsForwarded, PluginStarted,
-          PluginEnded, PluginLogged, PluginAnswered, PluginTaskPrepared, PluginTaskReleased> {};
+          PluginEnded, PluginLogged, PluginAnswered, PluginTaskPrepared, PluginTaskReleased, NetworkChanged> {};
 using Event = base::Variant<EventKinds, base::Copies::yes>;
 
 /// What to do, to be carried out in order.

@@ -33,6 +33,7 @@ class Queries {
   /// Takes a query in, as the listeners do.
   void receive(Sender sender, std::string_view bytes);
   const Listeners& listeners() const { return listeners_; }
+  const SocketOwners& owners() const { return owners_; }
 
  private:
   struct Query {

@@ -10,15 +10,19 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <cstring>
+#include <deque>
 #include <filesystem>
 
 #include "io-real/host/cgroups/cgroup.hpp"
+#include "io-real/net/endpoint.hpp"
 
 namespace io_real::dns {
 namespace {
 
 constexpr std::size_t max_cached_cgroups = 4096;
+constexpr std::size_t max_searched_cgroups = 4096;
 constexpr int kernfs_handle_type = 0xfe;  // FILEID_KERNFS
 
 template <class T>
@@ -74,6 +78,30 @@ std::uint64_t SocketOwners::cgroup_id(bool is_tcp, const core::Address& from, co
   return size > 0 ? cgroup_id_in({reply.data(), static_cast<std::size_t>(size)}) : 0;
 }
 
+bool SocketOwners::is_supported(const core::Address& own) const {
+  auto at = net::udp_endpoint({own.ip, 0});
+  auto size = static_cast<socklen_t>(at.size());
+  const host::Fd probe(::socket(at.protocol().family(), SOCK_DGRAM | SOCK_CLOEXEC, 0));
+  if (::bind(probe.get(), at.data(), size) != 0 || ::getsockname(probe.get(), at.data(), &size) != 0)
+    return static_cast<bool>(mount_);
+  return mount_ && cgroup_id(false, {own.ip, at.port()}, own) != 0;
+}
+
+// A cgroup's ID is its inode number. Only root's folders are entered, so no other user can make the search long.
+std::string SocketOwners::search_for(std::uint64_t id) const {
+  std::deque<std::filesystem::path> folders{mount_point_};
+  for (std::size_t seen = 0; !folders.empty() && seen < max_searched_cgroups; ++seen, folders.pop_front()) {
+    struct stat status{};
+    if (::stat(folders.front().c_str(), &status) != 0) continue;
+    if (status.st_ino == id) return folders.front().string();
+    if (status.st_uid != 0 || status.st_nlink <= 2) continue;  // each subfolder adds a link
+    std::error_code error;
+    for (std::filesystem::directory_iterator one(folders.front(), error), end; one != end; one.increment(error))
+      if (one->is_directory(error)) folders.push_back(one->path());
+  }
+  return "";
+}
+
 std::string SocketOwners::path_of(std::uint64_t id) const {
   struct {
     unsigned size;
@@ -82,7 +110,10 @@ std::string SocketOwners::path_of(std::uint64_t id) const {
   } handle{sizeof id, kernfs_handle_type, id};
   const host::Fd folder(::open_by_handle_at(mount_.get(), reinterpret_cast<file_handle*>(&handle), O_PATH | O_CLOEXEC));
   std::error_code error;
-  const std::string whole = folder ? std::filesystem::read_symlink(host::link_to(folder), error).string() : "";
+  // The root of a system container may not open handles.
+  const std::string whole = folder            ? std::filesystem::read_symlink(host::link_to(folder), error).string()
+                            : errno == ESTALE ? ""
+                                              : search_for(id);
   if (!whole.starts_with(mount_point_)) return "";
   std::size_t end = mount_point_.size();
   struct stat parent{};

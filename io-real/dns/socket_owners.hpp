@@ -18,9 +18,12 @@ class SocketOwners {
   /// Returns the cgroup v2 path of the socket that sends from `from` to `to`, or "" if it is unknown. `from` must be
   /// an address of this host. The path ends where another user than root could have chosen the names.
   std::string cgroup_of(bool is_tcp, const core::Address& from, const core::Address& to);
+  /// Whether cgroup_of() can work on this host. `own` is one of its addresses.
+  bool is_supported(const core::Address& own) const;
 
  private:
   std::uint64_t cgroup_id(bool is_tcp, const core::Address& from, const core::Address& to) const;
+  std::string search_for(std::uint64_t id) const;
   std::string path_of(std::uint64_t id) const;
 
   std::string mount_point_;

@@ -45,7 +45,7 @@ target_sources(io_real_host
   PRIVATE alloc/alloc_access.cpp alloc/alloc_changes.cpp alloc/alloc_dir.cpp alloc/alloc_files.cpp alloc/folder_removals.cpp
           alloc/network_namespaces.cpp alloc/secrets_folder.cpp alloc/task_files.cpp alloc/task_socket.cpp
           cgroups/adjust.cpp cgroups/limits.cpp cgroups/task_scope.cpp cgroups/usage.cpp
-          fingerprint/cpu_fingerprint.cpp fingerprint/fingerprint.cpp fingerprint/network_fingerprint.cpp
+          fingerprint/cpu_fingerprint.cpp fingerprint/fingerprint.cpp fingerprint/network_changes.cpp fingerprint/network_fingerprint.cpp
           host.cpp lanes.cpp prepare_host.cpp
           plugins/plugin_tasks.cpp plugins/task_mounts.cpp plugins/task_setup.cpp
           programs/helper_programs.cpp programs/program.cpp programs/programs.cpp programs/sessions.cpp
@@ -56,7 +56,7 @@ target_sources(io_real_host
          FILES alloc/alloc_access.hpp alloc/alloc_changes.hpp alloc/alloc_dir.hpp alloc/alloc_files.hpp alloc/folder_removals.hpp
                alloc/network_namespaces.hpp alloc/secrets_folder.hpp alloc/task_files.hpp alloc/task_socket.hpp
                cgroups/adjust.hpp cgroups/task_scope.hpp cgroups/usage.hpp
-               fingerprint/fingerprint.hpp
+               fingerprint/fingerprint.hpp fingerprint/network_changes.hpp
                aside.hpp host.hpp lanes.hpp
                plugins/plugin_tasks.hpp plugins/task_mounts.hpp plugins/task_setup.hpp
                programs/helper_programs.hpp programs/program.hpp programs/programs.hpp programs/sessions.hpp
@@ -64,7 +64,7 @@ target_sources(io_real_host
                system/library.hpp system/spawn.hpp system/users.hpp system/watched.hpp
                tasks/launch.hpp tasks/recover.hpp)
 target_link_libraries(io_real_host PUBLIC core_world io_real_supervisor
-  PRIVATE io_real_asio io_real_disk io_real_supervisor_bytes fmt::fmt Threads::Threads PkgConfig::cap)
+  PRIVATE io_real_asio io_real_disk io_real_supervisor_bytes io_real_thread fmt::fmt Threads::Threads PkgConfig::cap)
 
 # Plugin processes and gRPC. nghttp2 is loaded on demand, so the build needs only its headers.
 pkg_check_modules(nghttp2 REQUIRED libnghttp2)

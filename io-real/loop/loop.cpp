@@ -222,7 +222,7 @@ std::expected<void, std::string> Loop::Impl::open() {
   if (config.audit) audit.emplace(*config.audit, report);
   if (auto listening = open_ports(); !listening) return listening;
   auto server = net::http::HttpServer::open(
-      context, {config.http, config.http_limits, config.http_headers, config.http_files}, report);
+      context, {config.http, config.http_limits, config.http_headers, config.http_files, config.binds_absent}, report);
   if (!server) return std::unexpected(server.error());
   http = std::move(*server);
   use(config.tls);
@@ -237,12 +237,13 @@ std::expected<void, std::string> Loop::Impl::open() {
 std::expected<void, std::string> Loop::Impl::open_ports() {
   const auto report = [this](world::Event event) { take_in(std::move(event)); };
   for (int attempt = 1;; ++attempt) {
-    auto opened = net::Streams::open(context, {config.rpc, config.serf, config.stream_limits}, report, intake);
+    auto opened = net::Streams::open(context, {config.rpc, config.serf, config.stream_limits, config.binds_absent},
+                                     report, intake);
     if (!opened) return std::unexpected(opened.error());
     streams = std::move(*opened);
     const auto serf = streams->address(world::Listener::serf);
     if (!serf) return {};
-    auto socket = net::Datagrams::open(context, {config.serf->ip, serf->port}, report, intake);
+    auto socket = net::Datagrams::open(context, {config.serf->ip, serf->port}, report, intake, config.binds_absent);
     if (socket) {
       datagrams = std::move(*socket);
       return {};

@@ -52,6 +52,7 @@ struct LoopConfig {
   std::optional<LogFileConfig> audit{};
   std::string dns_folder{};               // for the sockets through which the DNS server is passed to the next agent
   std::function<bool()> machine_stops{};  // asked at SIGINT and SIGTERM; see Signalled
+  bool binds_absent = false;              // listen at addresses that no interface has yet
 };
 
 /// How many events may wait for the machine before its peers have to: nothing is read from streams and datagrams until

@@ -18,7 +18,7 @@ constexpr std::chrono::milliseconds accept_retry{100};
 }  // namespace
 
 std::expected<std::unique_ptr<Acceptor>, std::string> Acceptor::open(asio::io_context& context,
-                                                                     const core::Address& address) {
+                                                                     const core::Address& address, bool binds_absent) {
   std::unique_ptr<Acceptor> made(new Acceptor(context));
   auto& acceptor = made->acceptor_;
   boost::system::error_code error;
@@ -30,6 +30,7 @@ std::expected<std::unique_ptr<Acceptor>, std::string> Acceptor::open(asio::io_co
   if (error) return failed("socket");
   acceptor.set_option(tcp::acceptor::reuse_address(true), error);
   if (error) return failed("setsockopt");
+  if (binds_absent) allow_absent_address(acceptor.native_handle());
   acceptor.bind(endpoint, error);
   if (error) return failed("bind");
   acceptor.listen(asio::socket_base::max_listen_connections, error);

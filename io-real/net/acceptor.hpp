@@ -20,7 +20,8 @@ class Acceptor {
 
   /// Binds and listens. The error is Go's: "listen tcp 127.0.0.1:4647: bind: address already in use".
   static std::expected<std::unique_ptr<Acceptor>, std::string> open(boost::asio::io_context& context,
-                                                                    const core::Address& address);
+                                                                    const core::Address& address,
+                                                                    bool binds_absent = false);
   /// Where it listens; the port is the real one when 0 was asked for.
   core::Address address() const;
   /// Hands over connections from now on, and tells when the system has none to give, ten times a second at most.

@@ -59,7 +59,8 @@ Datagrams::~Datagrams() = default;
 
 std::expected<std::unique_ptr<Datagrams>, std::string> Datagrams::open(asio::io_context& context,
                                                                        const core::Address& address, Report report,
-                                                                       std::shared_ptr<Intake> intake) {
+                                                                       std::shared_ptr<Intake> intake,
+                                                                       bool binds_absent) {
   auto impl = std::make_unique<Impl>(context, std::move(report), std::move(intake));
   const auto endpoint = udp_endpoint(address);
   boost::system::error_code error;
@@ -68,6 +69,7 @@ std::expected<std::unique_ptr<Datagrams>, std::string> Datagrams::open(asio::io_
   };
   impl->socket.open(endpoint.protocol(), error);
   if (error) return failed("socket");
+  if (binds_absent) allow_absent_address(impl->socket.native_handle());
   impl->socket.bind(endpoint, error);
   if (error) return failed("bind");
   impl->socket.non_blocking(true, error);

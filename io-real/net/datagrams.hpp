@@ -16,7 +16,8 @@ class Datagrams {
   /// udp 127.0.0.1:4648: bind: address already in use".
   static std::expected<std::unique_ptr<Datagrams>, std::string> open(boost::asio::io_context& context,
                                                                      const core::Address& address, Report report,
-                                                                     std::shared_ptr<Intake> intake);
+                                                                     std::shared_ptr<Intake> intake,
+                                                                     bool binds_absent = false);
   ~Datagrams();
 
   /// Where it is bound; the port is the real one when 0 was asked for.

@@ -52,4 +52,9 @@ void set_stream_options(asio::ip::tcp::socket& socket) {
   ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_KEEPINTVL, &seconds, sizeof seconds);
 }
 
+void allow_absent_address(int socket) {
+  const int on = 1;
+  ::setsockopt(socket, IPPROTO_IP, IP_FREEBIND, &on, sizeof on);  // for IPv6 too; a failure shows in bind()
+}
+
 }  // namespace io_real::net

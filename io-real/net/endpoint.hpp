@@ -17,4 +17,7 @@ core::Address address_of(const boost::asio::ip::address& ip, std::uint16_t port)
 /// Go's options for every TCP connection: no delay, and keep-alive probes that find dead peers.
 void set_stream_options(boost::asio::ip::tcp::socket& socket);
 
+/// Lets the socket bind to an address that no interface has yet. It receives once the address is there.
+void allow_absent_address(int socket);
+
 }  // namespace io_real::net

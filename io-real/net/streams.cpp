@@ -90,7 +90,7 @@ std::expected<std::unique_ptr<Streams>, std::string> Streams::open(asio::io_cont
   const auto listen = [&](const std::optional<core::Address>& address,
                           std::unique_ptr<Acceptor>& acceptor) -> std::expected<void, std::string> {
     if (!address) return {};
-    auto opened = Acceptor::open(context, *address);
+    auto opened = Acceptor::open(context, *address, impl->config.binds_absent);
     if (!opened) return std::unexpected(opened.error());
     acceptor = std::move(*opened);
     return {};

@@ -34,6 +34,7 @@ class Streams {
     std::optional<core::Address> rpc;  // port 0: any free one
     std::optional<core::Address> serf;
     StreamLimits limits;
+    bool binds_absent = false;  // see allow_absent_address()
   };
 
   /// Binds the ports. The error is Go's: "listen tcp 127.0.0.1:4647: bind: address already in use".

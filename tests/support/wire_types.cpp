@@ -146,6 +146,7 @@ void add_world_work(std::vector<ValueType>& out) {
       TaskMeasured, TaskSocketFailed, ProcessInspected, MetricsDumpRequested, DnsListening, DnsQueried, DnsForwarded>(
       out);
   add<PluginStarted, PluginEnded, PluginLogged, PluginAnswered, PluginTaskPrepared, PluginTaskReleased>(out);
+  add<NetworkChanged>(out);
 }
 void add_world_net(std::vector<ValueType>& out) {
   using namespace core::world;
@@ -166,7 +167,7 @@ void add_rpc(std::vector<ValueType>& out) {
   using namespace core::wire::rpc;
   add<Hello, NodeRegister, NodeHeartbeat, NodeHeard, NodeLeave, NodeAllocsWanted, NodeAllocs, AllocsWanted, Allocs,
       AllocsUpdate, Done, TokenWanted, TokenFound, ApiForward, ApiReply, ApiMore, Cancel, RaftPeersWanted, RaftPeers,
-      RaftCarried, NewConnectionWanted, Piece, Receipt, Failure, Envelope>(out);
+      RaftCarried, NewConnectionWanted, Piece, Receipt, GossipKeysWanted, GossipKeysFound, Failure, Envelope>(out);
 }
 void add_volumes(std::vector<ValueType>& out) {
   using namespace core::model;

@@ -13,6 +13,7 @@
 #include <termios.h>
 #include <unistd.h>
 #include <array>
+#include <bit>
 #include <filesystem>
 #include <fstream>
 #include "agent/cli/files.hpp"
@@ -78,13 +79,31 @@ std::string own_ip(const std::optional<core::Address>& peer) {
       out = numeric_host(address, size);
     return 0;
   });
+  return out;
+}
+
+core::templates::Interfaces own_interfaces() {
+  core::templates::Interfaces out;
   ifaddrs* all = nullptr;
-  if (!out.empty() || ::getifaddrs(&all) != 0) return out;
-  for (const ifaddrs* one = all; one != nullptr && out.empty(); one = one->ifa_next)
-    if (one->ifa_addr != nullptr && one->ifa_addr->sa_family == AF_INET &&
-        (one->ifa_flags & (IFF_LOOPBACK | IFF_UP)) == IFF_UP)
-      out = numeric_host(one->ifa_addr, sizeof(sockaddr_in));
+  if (::getifaddrs(&all) != 0) return out;
+  for (const ifaddrs* one = all; one != nullptr; one = one->ifa_next) {
+    if (one->ifa_addr == nullptr || (one->ifa_flags & IFF_UP) == 0) continue;
+    const socklen_t size = one->ifa_addr->sa_family == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6);
+    const std::string label = one->ifa_name;  // of an alias: "eth0:1"
+    const auto address = core::Address::parse(numeric_host(one->ifa_addr, size), 0);
+    if (!address || one->ifa_netmask == nullptr) continue;
+    std::size_t prefix = 0;
+    for (const char byte : core::Address::parse(numeric_host(one->ifa_netmask, size), 0).value_or(core::Address{}).ip)
+      prefix += std::popcount(static_cast<unsigned char>(byte));
+    out.push_back({label.substr(0, label.find(':')), *address, prefix});
+  }
   ::freeifaddrs(all);
+  return out;
+}
+
+std::vector<core::base::HostAddress> own_addresses() {
+  std::vector<core::base::HostAddress> out;
+  for (const core::templates::InterfaceAddress& one : own_interfaces()) out.push_back({one.interface, one.address});
   return out;
 }
 

@@ -2,14 +2,19 @@
 #pragma once
 
 #include "agent/cli/call.hpp"
-#include "core/base/address.hpp"
+#include "core/base/networks.hpp"
+#include "core/template/sockaddr/interfaces.hpp"
 
 namespace agent::cli::cluster {
 
 using Done = std::expected<void, std::string>;
 
-/// The IP address from which this machine reaches `peer`, or else its main one. "" if it has none. Sends nothing.
+/// The IP address from which this machine reaches `peer`, or else its default route. "" if it has none. Sends nothing.
 std::string own_ip(const std::optional<core::Address>& peer);
+/// The addresses of all interfaces that are up.
+core::templates::Interfaces own_interfaces();
+/// The same, without their prefixes.
+std::vector<core::base::HostAddress> own_addresses();
 /// Whether an interface of this machine has the address.
 bool is_own_ip(const std::string& ip);
 /// Opens and closes a TCP connection.

@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 #include <filesystem>
 #include <tuple>
+#include "agent/cli/cluster/guards.hpp"
 #include "agent/cli/connections/connections.hpp"
 #include "agent/cli/files.hpp"
 #include "agent/cli/setup/certificates.hpp"
@@ -27,7 +28,8 @@ constexpr const char* cluster_config =
 managed  = true
 data_dir = {}
 
-bind_addr = "{}"
+# With "advertised", the agent's ports, DNS and the jobs' ports are only on the address below.
+{}
 advertise {{
   http = "{}"
   rpc  = "{}"
@@ -90,8 +92,8 @@ Machine::Machine(Call& call, bool sets_up) : call_(call) {
   if (!sets_up) return;
   call.flags
       .add("advertise", ip_,
-           "IP address at which other machines reach this one. Default: the configured one, or one chosen from the "
-           "routing table.",
+           "IP address at which other machines reach this one. The agent and the jobs' ports listen there. Default: "
+           "the configured one, the one that reaches the server, or the private one.",
            "ip")
       .add("name", name_, "Name of this machine in the cluster. Default: the agent's `name`, or the host name.", "name")
       .add("no-start", no_start_, "Write the files, but do not start the service.");
@@ -112,7 +114,7 @@ Done Machine::read() {
   if (!config_.managed && file_exists({}, config_file()))
     return std::unexpected(config_file() + " exists, and lacks `managed = true`; move it away");
   if (std::string why = config::conflict_with_managed(config_); !why.empty()) return std::unexpected(std::move(why));
-  return {};
+  return read_address();
 }
 
 Done Machine::require_unused() const {
@@ -128,19 +130,62 @@ std::string Machine::address_at(std::int64_t port) const {
   return core::Address::parse(ip_, static_cast<std::uint16_t>(port))->text();
 }
 
+Done Machine::choose_network(const std::optional<core::Address>& peer) {
+  namespace base = core::base;
+  const std::vector<base::HostAddress> all = own_addresses();
+  const auto with_ip = [&](const std::string& ip) {
+    const auto found = std::ranges::find(all, ip, [](const base::HostAddress& one) { return one.address.ip_text(); });
+    return found != all.end() ? std::optional(*found) : std::nullopt;
+  };
+  const auto list = [](const std::vector<base::HostAddress>& addresses) {
+    std::string out;
+    for (const base::HostAddress& one : addresses)
+      out += fmt::format("{}{} ({}, {})", out.empty() ? "" : ", ", one.address.ip_text(), one.device,
+                         base::is_public(one.address) ? "public" : "private");
+    return out;
+  };
+  const std::string routed = with_ip(own_ip(std::nullopt)).value_or(base::HostAddress{}).device;
+  std::vector<base::HostAddress> others = base::outer_addresses(all, routed, config_.client.bridge_network_name);
+  std::vector<base::HostAddress> best = base::cluster_candidates(others, routed);
+  if (const std::string ip = peer ? own_ip(peer) : ""; !ip.empty())
+    best = {with_ip(ip).value_or(base::HostAddress{"lo", core::Address::parse(ip, 0).value_or(core::Address{})})};
+  for (const std::string& text : preferred_)
+    if (const auto address = core::Address::parse(text, 0); address && with_ip(address->ip_text()))
+      best = {with_ip(address->ip_text()).value_or(base::HostAddress{})};
+  if (best.empty()) return std::unexpected("this machine has no network; give its IP address with -advertise");
+  if (best.size() > 1)
+    return std::unexpected("this machine has several networks; choose the cluster's with -advertise: " + list(best));
+  const core::Address& chosen = best.front().address;
+  ip_ = chosen.ip_text();
+  std::erase_if(others, [&](const base::HostAddress& one) {
+    return one.address == chosen || one.address.ip.size() != chosen.ip.size();
+  });
+  if (others.empty() && !base::is_public(chosen)) return {};
+  call_.output(fmt::format("The agent, DNS and the jobs' ports listen on {}.", list(best)));
+  if (!others.empty())
+    call_.output(
+        fmt::format("This machine also has {}. To take another address, run `nomad cluster reset`, and repeat "
+                    "this command with -advertise.",
+                    list(others)));
+  return {};
+}
+
 std::expected<boost::json::object, std::string> Machine::request(bool is_server, const std::string& secret,
                                                                  const std::optional<core::Address>& peer) {
   for (const std::string& configured : {config_.advertise.rpc, config_.bind_addr})
     if (const auto address = core::Address::parse(configured, 0);
         ip_.empty() && address && !address->is_unspecified() && (config_.managed || !address->is_loopback()))
       ip_ = address->ip_text();
-  if (ip_.empty()) ip_ = own_ip(peer);
+  if (ip_.empty())
+    if (Done chosen = choose_network(peer); !chosen) return std::unexpected(chosen.error());
   if (const auto address = core::Address::parse(ip_, 0); !address || address->port != 0 || address->is_unspecified())
     return std::unexpected("give this machine's IP address, without a port, with -advertise");
   if (const auto written = core::Address::parse(config_.advertise.rpc, 0);
       config_.managed && written && written->ip != core::Address::parse(ip_, 0)->ip)
     return std::unexpected(fmt::format(
-        "this machine was set up with the address {}; to start over, run `nomad cluster reset`", written->ip_text()));
+        "this machine was set up with the address {}; change it with `nomad cluster move`, or start over with "
+        "`nomad cluster reset`",
+        written->ip_text()));
   if (!is_own_ip(ip_))
     call_.warn(
         fmt::format("Warning: no interface of this machine has the address {}, which works only behind NAT", ip_));
@@ -185,6 +230,7 @@ Done Machine::store(const core::trust::Credentials& credentials, const std::stri
     if (Done used = folder ? connections.use(connection_name()) : std::unexpected(folder.error()); !used) return used;
     call_.output(fmt::format("Wrote {} (the CLI's current connection, with a management token)", *folder));
   }
+  if (Done recorded = record_machine(); !recorded) return recorded;
   auto files = core::trust::files_of(credentials);
   if (credentials.server) files.insert(files.begin(), {core::trust::gossip_key_file, gossip_key});
   for (const auto& [file, bytes] : files)
@@ -193,24 +239,28 @@ Done Machine::store(const core::trust::Credentials& credentials, const std::stri
   return {};
 }
 
+Done Machine::put_config(const std::string& text) const { return put_file(config_file(), text); }
+
 Done Machine::write_config() {
   if (config_.managed) return {};
+  if (Done guarded = install_guards(call_, config_, config_dir_); !guarded) return guarded;
   const std::string obstacle = dns_obstacle(ip_);
   if (!obstacle.empty())
     call_.warn(fmt::format("Warning: DNS is off, because {}. You can enable it in {}", obstacle, config_file()));
   const core::Duration token_ttl = config_.acl.token_max_expiration_ttl;
   const std::string stop_grace =
       config_.client.stop_grace ? core::describe::duration_text(*config_.client.stop_grace) : "5m";
-  const bool binds_one = core::Address::parse(ip_, 0)->is_loopback() || config_.bind_addr == ip_;
-  Done written = put_file(config_file(), fmt::format(cluster_config, boost::json::serialize(Json(config_.data_dir)),
-                                                     binds_one           ? ip_
-                                                     : ip_.contains(':') ? "::"
-                                                                         : "0.0.0.0",
-                                                     address_at(config_.ports.http), address_at(config_.ports.rpc),
-                                                     address_at(config_.ports.serf), obstacle.empty(), stop_grace,
-                                                     token_ttl == config::AgentConfig{}.acl.token_max_expiration_ttl
-                                                         ? "8760h"
-                                                         : core::describe::duration_text(token_ttl)));
+  // Behind NAT, packets arrive at another address than the advertised one.
+  const std::string listening =
+      is_own_ip(ip_) ? R"(listen_on = "advertised")"
+                     : fmt::format("listen_on = \"all\"\nbind_addr = \"{}\"", ip_.contains(':') ? "::" : "0.0.0.0");
+  Done written =
+      put_file(config_file(), fmt::format(cluster_config, boost::json::serialize(Json(config_.data_dir)), listening,
+                                          address_at(config_.ports.http), address_at(config_.ports.rpc),
+                                          address_at(config_.ports.serf), obstacle.empty(), stop_grace,
+                                          token_ttl == config::AgentConfig{}.acl.token_max_expiration_ttl
+                                              ? "8760h"
+                                              : core::describe::duration_text(token_ttl)));
   if (written) call_.output("Wrote " + config_file());
   return written;
 }
@@ -256,6 +306,8 @@ Done Machine::stop() const {
 Done Machine::reset() {
   if (Done stopped = stop(); !stopped) return stopped;
   if (credentials_) std::ignore = Connections(call_.io()).remove(connection_name());
+  if (config_.managed_start != nullptr && !config_.managed_start->refusal.empty())
+    if (Done deleted = delete_node(); !deleted) return deleted;
   for (const std::string& one : {server_dir(), path(""), config_file()}) {
     std::error_code error;
     const bool was_there = std::filesystem::remove_all(one, error) > 0;

@@ -22,6 +22,8 @@ class Machine {
 
   /// Fails if an agent runs here, or has left a server's state.
   Done require_unused() const;
+  /// Makes request() take this address, if the machine has it and nothing else names one.
+  void prefer(const std::string& address) { preferred_.push_back(address); }
   /// Creates the machine's key if it has none, and returns its join request. `peer` is a server.
   std::expected<boost::json::object, std::string> request(bool is_server, const std::string& secret,
                                                           const std::optional<core::Address>& peer);
@@ -38,8 +40,24 @@ class Machine {
   /// Stops the agent and deletes the key, the server's state, the configuration and the CLI's connection.
   Done reset();
 
+  // moving.cpp
+  /// Makes this disk the same member on this machine, at the address of -advertise or else its present one.
+  Done move();
+  /// Call before joining. If the disk is a copy and -name is new, deletes all that makes it the original. `peer` is a
+  /// server that has answered.
+  Done forget_original(const core::Address& peer);
+
  private:
+  /// Takes the address that reaches `peer`, or else the best one for a new cluster, and says so if there was a choice.
+  Done choose_network(const std::optional<core::Address>& peer);
   Done write_config();
+  Done put_config(const std::string& text) const;
+  /// Gives config() the address that the agent would take, which the file may not have.
+  Done read_address();
+  Done rewrite_address();
+  /// Ties the disk to this machine and its address.
+  Done record_machine();
+  Done delete_node() const;
   std::string config_file() const { return config_dir_ + "/zz-cluster.hcl"; }
   std::string address_at(std::int64_t port) const;
   std::string connection_name() const { return "cluster-" + credentials_->key_id.substr(0, 6); }
@@ -48,8 +66,10 @@ class Machine {
   std::string config_dir_ = "/etc/nomad.d";
   std::string name_;
   std::string ip_;
+  std::vector<std::string> preferred_;
   bool no_start_ = false;
   config::AgentConfig config_;
+  core::Address written_ip_;  // in the configuration
   std::optional<core::trust::Credentials> credentials_;
 };
 

@@ -56,7 +56,7 @@ class ClientHalf {
       parts::Hooks<parts::Timer, world::AllocDirMade, world::TaskStarted, world::TaskStartFailed, world::TaskExited,
                    world::TaskLost, world::TaskAdjusted, world::TaskSocketFailed, world::EngineAnswered,
                    world::DnsQueried, world::PluginStarted, world::PluginEnded, world::PluginLogged,
-                   world::PluginAnswered, world::PluginTaskPrepared, world::PluginTaskReleased>;
+                   world::PluginAnswered, world::PluginTaskPrepared, world::PluginTaskReleased, world::NetworkChanged>;
   /// Passes the client the events that have no token: task, task directory, container engine and plugin events.
   template <class Event>
     requires base::AlternativeOf<Event, client::EventKinds>

@@ -9,6 +9,8 @@ namespace core::agent {
 class HttpRequests {
  public:
   HttpRequests(RequestLog& log, const Monitors& monitors) : log_(log), monitors_(monitors) {}
+  HttpRequests(const Config& config, RequestLog& log, const Monitors& monitors)
+      : log_(log), monitors_(monitors), hides_metrics_(config.hides_metrics) {}
 
   using Hooks = parts::Hooks<world::ApiRequested, world::ApiReceived, world::ApiCancelled>;
   void on(Turn& turn, const world::ApiRequested& event);
@@ -18,6 +20,7 @@ class HttpRequests {
  private:
   RequestLog& log_;
   const Monitors& monitors_;
+  bool hides_metrics_ = false;
 };
 
 }  // namespace core::agent

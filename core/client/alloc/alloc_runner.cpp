@@ -197,6 +197,12 @@ void AllocRunner::volumes_changed(Turn& turn, bool are_its_own) {
   advance(turn);
 }
 
+void AllocRunner::name_server_moved(Turn& turn) {
+  for (auto& [name, task] : tasks_.all())
+    if (task.is_running()) task.input_changed(turn, StepInput::name_server);
+  advance(turn);
+}
+
 void AllocRunner::tell_tasks(Turn& turn, const TasksTold& request) {
   if (request.in_turn && (is<Stopping>() || ended())) return;
   const model::TaskEvent restart =

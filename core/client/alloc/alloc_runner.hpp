@@ -54,6 +54,7 @@ class AllocRunner {
   void task_data_changed(Turn& turn, const std::string& task);
   /// Call when volumes on the node change. `are_its_own` is true if they belong to this allocation.
   void volumes_changed(Turn& turn, bool are_its_own);
+  void name_server_moved(Turn& turn);
   /// Handles an operator's request to restart or signal tasks.
   void tell_tasks(Turn& turn, const TasksTold& request);
   /// Restarts `task` under its restart policy after a check has failed too often. For a group check, `task` is empty

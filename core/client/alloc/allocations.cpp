@@ -285,6 +285,10 @@ void Allocations::on(Turn& turn, const VolumesChanged& changed) {
     runner->volumes_changed(turn, changed.host_volumes || changed.csi_mounts_of.contains(id));
 }
 
+void Allocations::on(Turn& turn, const NameServerMoved&) {
+  for (const auto& [id, runner] : runners_) runner->name_server_moved(turn);
+}
+
 void Allocations::on(Turn& turn, const AllocProgressed& progressed) {
   if (AllocRunner* const runner = find(progressed.alloc_id)) runner->advance(turn);
 }

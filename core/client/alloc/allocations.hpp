@@ -54,7 +54,7 @@ class Allocations {
                    CniPluginsDetected, VolumesChanged, AllocProgressed, AllocChanged, TaskDataChanged, TasksTold,
                    world::AllocDirMade, world::TaskStarted, world::TaskStartFailed, world::TaskExited,
                    world::TaskAdjusted, world::TaskLost, world::TaskSocketFailed, drivers::Said, drivers::NotStarted,
-                   drivers::NetworkHeld, drivers::Prefetched>;
+                   drivers::NetworkHeld, drivers::Prefetched, NameServerMoved>;
   void on(Turn& turn, const HostKnown& known);
   void on(Turn& turn, const ClientStarted& started);
   void on(Turn& turn, const NodeIdsInUse&);
@@ -63,6 +63,7 @@ class Allocations {
   void on(Turn& turn, const DriverDetected&) { advance_all(turn); }
   void on(Turn& turn, const CniPluginsDetected&) { advance_all(turn); }
   void on(Turn& turn, const VolumesChanged& changed);
+  void on(Turn& turn, const NameServerMoved&);
   void on(Turn& turn, const AllocProgressed& progressed);
   void on(Turn& turn, const AllocChanged& changed);
   void on(Turn& turn, const TaskDataChanged& changed);

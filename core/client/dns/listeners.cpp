@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "core/base/subnet.hpp"
+#include "core/client/dns/answers.hpp"
 #include "core/client/dns/task_resolver.hpp"
 #include "core/client/dns/zone.hpp"
 #include "core/client/node/node.hpp"
+#include "core/client/node/node_networks.hpp"
 #include "core/model/machine_warnings.hpp"
 
 namespace core::client {
@@ -35,11 +37,25 @@ void DnsListeners::on(Turn& turn, const HostKnown& known) {
   if (!settings_.enabled || address_.is_set()) return;
   address_ = settings_.address.empty() ? default_dns_address(node_.get(), *known.host, settings_.port)
                                        : dns_address(settings_.address, settings_.port);
+  // The address may not be up yet. Tasks are pointed at it all the same.
+  if (const auto only = only_address(config_); only && settings_.address.empty()) address_.ip = only->ip;
   on(turn, NodeChanged{});
+}
+
+// The server leaves only an address that is gone or was a stand-in, because its tasks have to restart.
+void DnsListeners::on(Turn& turn, const AddressesChanged& changed) {
+  if (!address_.is_set() || !settings_.address.empty() || changed.of_host.empty()) return;
+  const Address wanted = default_dns_address(node_.get(), {}, settings_.port);
+  if (wanted.is_loopback() || (changed.of_host.contains(address_.ip) && !address_.is_loopback())) return;
+  address_ = wanted;
+  node_.change(turn, [this](model::Node& node) { node.attributes[dns_address_attribute] = address_.ip_text(); });
+  if (has_started_) listen_on_host(turn);
+  turn.tell(NameServerMoved{});
 }
 
 // Until the client knows its tasks, the process that stands in for the previous agent serves them better.
 void DnsListeners::on(Turn& turn, const ClientStarted&) {
+  has_started_ = true;
   if (address_.is_set()) listen_on_host(turn);
 }
 
@@ -48,7 +64,20 @@ void DnsListeners::listen_on_host(Turn& turn) {
                             [this](Turn& next, const world::DnsListening& listening) {
                               inherit_dns_copy(next, listening);
                               on_host(next, listening.error);
+                              report_refusal(next, listening.lacks_cgroups);
                             });
+}
+
+void DnsListeners::report_refusal(Turn& turn, bool lacks_cgroups) {
+  if (!lacks_cgroups) return;
+  world::DnsQueried of_task;
+  of_task.from = address_;
+  of_task.is_local = true;
+  if (rights_of_dns_stranger(of_task, settings_, allowed_dns_subnets(settings_)).may_resolve) return;
+  turn.log(world::LogLevel::warn, "tasks in the host's network cannot be identified, so they resolve no services", {},
+           "client.dns");
+  const std::string name = std::string(model::machine_warning::attribute_prefix) + model::machine_warning::dns_refuses;
+  node_.change(turn, [&](model::Node& node) { node.attributes[name] = address_.ip_text(); });
 }
 
 void DnsListeners::on_host(Turn& turn, const std::string& error) {

@@ -4,10 +4,19 @@
 #include <optional>
 #include <string_view>
 
-#include "core/base/address.hpp"
+#include "core/base/networks.hpp"
 #include "core/client/client.hpp"
 
 namespace core::client {
+
+inline constexpr std::string_view default_host_network = "default";
+/// Every node of a managed cluster has it.
+inline constexpr std::string_view public_host_network = "public";
+
+/// Returns the addresses at which other machines may reach the host.
+std::vector<base::HostAddress> outer_addresses_of(const world::HostFingerprinted& host, const Config& config);
+/// The only address of the default host network, if the configuration says so. The host may not have it yet.
+std::optional<Address> only_address(const Config& config);
 
 /// Replaces the node's main address and its host networks, which are listed first in its resources.
 void set_networks(model::Node& node, const Config& config, const world::HostFingerprinted& host);

@@ -21,7 +21,13 @@ void AllocReports::on(Turn& turn, const AllocChanged& changed) {
   if (is_dev_ && allocs_.active().empty()) report_at_ = std::min(report_at_, turn.now.instant);
 }
 
-void AllocReports::on(Turn&, const HostKnown& known) { host_addresses_ = addresses_of(*known.host); }
+void AllocReports::on(Turn&, const HostKnown& known) { addresses_.of_host = addresses_of(*known.host); }
+
+void AllocReports::on(Turn& turn, const AddressesChanged& changed) {
+  addresses_ = changed;
+  for (const auto& [id, runner] : allocs_.active())
+    if (is_stranded(runner->alloc())) on(turn, AllocChanged{id});
+}
 
 void AllocReports::on(Turn& turn, const ImpairmentChanged& changed) {
   is_impaired_ = changed.is_impaired;
@@ -30,7 +36,8 @@ void AllocReports::on(Turn& turn, const ImpairmentChanged& changed) {
 
 bool AllocReports::is_stranded(const model::Allocation& alloc) const {
   if (alloc.terminal() || alloc.is_migrating()) return false;
-  return (is_impaired_ && could_start_elsewhere(alloc)) || has_lost_its_address(alloc, host_addresses_);
+  return (is_impaired_ && could_start_elsewhere(alloc)) || has_lost_its_address(alloc, addresses_.of_host) ||
+         (is_confined_ && !addresses_.of_host.empty() && is_on_wrong_network(alloc, addresses_.offered));
 }
 
 void AllocReports::on(Turn&, const AllocRemoved& removed) {

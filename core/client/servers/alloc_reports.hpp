@@ -24,11 +24,13 @@ class AllocReports {
                const AllocWatch& watch, const Allocations& allocs)
       : AllocReports(calls, link, registration, watch, allocs) {
     is_dev_ = config.dev;
+    is_confined_ = config.cluster_network.listen_on == ListenOn::advertised;
   }
 
   using Hooks = parts::Hooks<parts::Timer, AllocChanged, AllocReportLost, AllocRemoved, Registered, HeartbeatAnswered,
-                             NodeIdsInUse, HostKnown, ImpairmentChanged>;
+                             NodeIdsInUse, HostKnown, ImpairmentChanged, AddressesChanged>;
   void on(Turn&, const HostKnown& known);
+  void on(Turn& turn, const AddressesChanged& changed);
   void on(Turn& turn, const ImpairmentChanged& changed);
   void on(Turn& turn, const AllocChanged& changed);
   void on(Turn&, const AllocReportLost& lost) { acknowledged_.erase(lost.alloc_id); }
@@ -56,7 +58,8 @@ class AllocReports {
 
   bool is_dev_ = false;
   bool is_impaired_ = false;
-  std::set<std::string> host_addresses_;
+  bool is_confined_ = false;
+  AddressesChanged addresses_;
   ServerLink& link_;
   const Registration& registration_;
   const AllocWatch& watch_;

@@ -43,4 +43,19 @@ bool has_lost_its_address(const model::Allocation& alloc, const std::set<std::st
   });
 }
 
+bool is_on_wrong_network(const model::Allocation& alloc, const std::map<std::string, std::set<std::string>>& offered) {
+  const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
+  if (group == nullptr || group->networks.empty() || (!alloc.job->is_service() && !alloc.job->is_system()))
+    return false;
+  const auto is_misplaced = [&](const model::Port& asked) {
+    const auto& ports = alloc.allocated_resources.shared.ports;
+    const auto got = std::ranges::find(ports, asked.label, &model::AllocatedPort::label);
+    const auto network =
+        offered.find(asked.host_network.empty() ? std::string(default_host_network) : asked.host_network);
+    return got != ports.end() && network != offered.end() && !network->second.contains(got->host_ip);
+  };
+  return std::ranges::any_of(group->networks.front().reserved_ports, is_misplaced) ||
+         std::ranges::any_of(group->networks.front().dynamic_ports, is_misplaced);
+}
+
 }  // namespace core::client

@@ -2,6 +2,7 @@
 // the servers replace them.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 
@@ -18,5 +19,8 @@ std::set<std::string> addresses_of(const world::HostFingerprinted& host);
 
 /// Whether a long-running allocation has a port on none of these addresses, so that nobody can reach it.
 bool has_lost_its_address(const model::Allocation& alloc, const std::set<std::string>& addresses);
+
+/// Whether a long-running allocation has a port whose host network is now at other addresses. `offered` is by name.
+bool is_on_wrong_network(const model::Allocation& alloc, const std::map<std::string, std::set<std::string>>& offered);
 
 }  // namespace core::client

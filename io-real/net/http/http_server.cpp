@@ -93,7 +93,7 @@ std::expected<std::unique_ptr<HttpServer>, std::string> HttpServer::open(asio::i
                                                                          Report report) {
   auto impl = std::make_unique<Impl>(context, config, std::move(report));
   for (const auto& address : config.addresses) {
-    auto acceptor = Acceptor::open(context, address);
+    auto acceptor = Acceptor::open(context, address, config.binds_absent);
     if (!acceptor) return std::unexpected(acceptor.error());
     impl->acceptors.push_back(std::move(*acceptor));
   }

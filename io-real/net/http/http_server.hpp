@@ -54,6 +54,7 @@ class HttpServer {
     HttpLimits limits;
     std::map<std::string, std::string> response_headers{};  // of all answers that have no such header themselves
     StaticFiles files{};                                    // null: there are none
+    bool binds_absent = false;                              // see allow_absent_address()
   };
 
   /// Binds. The error is Go's: "listen tcp 127.0.0.1:4646: bind: address already in use".

@@ -8,6 +8,7 @@
 #include "core/base/text.hpp"
 #include "core/client/dns/resolver_settings.hpp"
 #include "core/client/dns/task_resolver.hpp"
+#include "core/client/dns/zone.hpp"
 #include "core/client/network/names.hpp"
 #include "core/client/task/interpolation.hpp"
 #include "core/client/task/task_event.hpp"
@@ -30,10 +31,29 @@ bool may_lack_dns(const StepTurn& turn) {
   return turn.config.dns.enabled && !inherits && files != drivers::Files::image && files != drivers::Files::root;
 }
 
+std::string dns_address_of(const model::Node& node) {
+  const auto found = node.attributes.find(dns_address_attribute);
+  return found != node.attributes.end() ? std::string(found->second) : "";
+}
+
+// Returns the DNS server's address on the host if the task's resolver depends on it, or "". That includes a container
+// which was left without the server because it was on a loopback address.
+std::string host_server_of(const StepTurn& turn) {
+  const std::string own = dns_address_of(turn.place.node);
+  if (own.empty() || turn.abilities.is_external) return "";
+  const drivers::NetworkOptions options = network_options(turn.place, turn.prepared.env);
+  if (const auto dns = dns_of(turn.place, turn.prepared.env, options); dns && !dns->servers.empty()) return "";
+  const std::string given = client_name_server(turn.place, options);
+  return given == own || (given.empty() && dns_address(own, 0).is_loopback()) ? own : "";
+}
+
 class NameFiles final : public Step {
  public:
+  explicit NameFiles(const StoredStep& stored) : host_server_(stored.empty() ? "" : *stored.begin()) {}
+
   void begin(StepTurn& turn) override {
     calls_.cancel_all();
+    host_server_ = host_server_of(turn);
     if (turn.abilities.is_external) {
       if (may_lack_dns(turn))
         turn.news.emplace_back(StepNoted{task_event::of_source(
@@ -63,7 +83,25 @@ class NameFiles final : public Step {
 
   void stop(StepTurn&) override { calls_.cancel_all(); }
 
+  void started(StepTurn& turn) override {
+    if (host_server_.empty()) host_server_ = host_server_of(turn);  // releases before 0.6.0 did not store it
+    follow_server(turn);
+  }
+  void input_changed(StepTurn& turn, StepInput input) override {
+    if (input == StepInput::name_server) follow_server(turn);
+  }
+  StoredStep stored() const override { return host_server_.empty() ? StoredStep{} : StoredStep{host_server_}; }
+
  private:
+  // Many programs read resolv.conf only once. Batch work is left alone, because a restart would repeat it.
+  void follow_server(StepTurn& turn) const {
+    const std::string own = dns_address_of(turn.place.node);
+    if (host_server_.empty() || own.empty() || own == host_server_ || dns_address(own, 0).is_loopback() ||
+        turn.place.alloc.job->is_batch())
+      return;
+    turn.news.emplace_back(RestartWanted{task_event::restart_signaled("The DNS server has moved to " + own)});
+  }
+
   // The file name is a hash of the contents. Tasks with identical contents share one file and see each other's edits,
   // as in Nomad, and a task never gets a stale address after the network is recreated.
   void write_hosts(StepTurn& turn, const std::string& text) {
@@ -136,6 +174,7 @@ class NameFiles final : public Step {
   }
 
   StepCalls calls_;
+  std::string host_server_;  // see host_server_of()
   std::string name_server_;  // the client's DNS server, if the task uses it
   bool writes_resolver_ = false;
 };
@@ -148,6 +187,6 @@ bool wants_name_files(const model::TaskGroup& group, const model::Task& task) {
          (group.networks.front().dns || own_network(group) != nullptr);
 }
 
-std::unique_ptr<Step> make_name_files_step(const StoredStep&) { return std::make_unique<NameFiles>(); }
+std::unique_ptr<Step> make_name_files_step(const StoredStep& stored) { return std::make_unique<NameFiles>(stored); }
 
 }  // namespace core::client

@@ -74,6 +74,7 @@ enum class StepInput {
   volumes,       // the group's volumes
   credentials,   // Prepared::credentials
   restart_turn,  // StepTurn::has_restart_turn, or the `max_parallel` of a template
+  name_server,   // the address of the client's DNS server
 };
 
 /// A task's credential for an external service, for use by later steps.
