@@ -94,6 +94,8 @@ class Host {
   void fail_checks(const std::string& alloc_id, core::Duration flaps_every = {});
   /// Ends fail_checks(). An empty ID stands for all allocations.
   void recover_checks(const std::string& alloc_id = {});
+  /// See Instruments. The caller cuts the machine off meanwhile.
+  void set_network_up(bool is_up) { instruments_.set_network_up(is_up); }
   /// What goes with the agent's process.
   void agent_ended();
   /// The agent's data folder is gone, with the folders of its allocations.

@@ -10,10 +10,25 @@ namespace io_sim {
 
 namespace world = core::world;
 
-void Instruments::on(const world::FingerprintHost& wanted) const {
+world::HostFingerprinted Instruments::fingerprint(const world::FingerprintHost& wanted) const {
   const World& all = link_.world();
   world::HostFingerprinted host =
       fingerprint_of(machinery_, all.name(link_.node()), all.address(link_.node(), 0).ip_text(), wanted);
+  if (is_network_up_) return host;
+  for (world::NetworkInterface& interface : host.interfaces) interface.addresses.clear();
+  host.default_interface.clear();
+  host.attributes.erase("unique.network.ip-address");
+  return host;
+}
+
+void Instruments::set_network_up(bool is_up) {
+  is_network_up_ = is_up;
+  const world::HostFingerprinted host = fingerprint({});
+  link_.tell(world::NetworkChanged{host.interfaces, host.default_interface});
+}
+
+void Instruments::on(const world::FingerprintHost& wanted) const {
+  world::HostFingerprinted host = fingerprint(wanted);
   host.boot_id = tasks_.boot_id();
   for (const auto& [alloc_id, network] : networks_.all())
     if (network.has_namespace) host.network_namespaces.push_back(alloc_id);

@@ -25,14 +25,19 @@ class Instruments {
   static void on(const core::world::ContinueInspection& /*more*/) {}
   static void on(const core::world::EndInspection& /*end*/) {}
 
+  /// While the network is down, the host's interfaces have no address. A running agent is told of the change.
+  void set_network_up(bool is_up);
   std::uint64_t metric_packets() const { return metric_packets_; }
 
  private:
+  core::world::HostFingerprinted fingerprint(const core::world::FingerprintHost& wanted) const;
+
   AgentLink& link_;
   const Machinery& machinery_;
   const Tasks& tasks_;
   const Networks& networks_;
   std::uint64_t metric_packets_ = 0;
+  bool is_network_up_ = true;
 };
 
 }  // namespace io_sim

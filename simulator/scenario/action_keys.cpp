@@ -89,14 +89,16 @@ void describe(Keys<RemoveData>& keys) {
       .key("remove_data", &RemoveData::who,
            "deletes these agents' data directories and restarts them, immediately or after \"for\"; tasks outside "
            "containers end within 15s")
-      .required();
+      .required()
+      .key("server_only", &RemoveData::server_only, "deletes only the folder \"server\"");
 }
 void describe(Keys<Backup>& keys) {
   keys.named("the \"backup\" action")
       .key("backup", &Backup::who,
            "copies the disks of these machines; after \"for\", powers them off and restores the copies; use \"start\" "
            "to start them again")
-      .required();
+      .required()
+      .key("moves", &Backup::moves, "the copies start at once, at new addresses");
 }
 void describe(Keys<ConsulAway>& keys) {
   keys.named("the \"consul_away\" action")
@@ -125,7 +127,8 @@ void describe(Keys<Clone>& keys) {
            "is preferred")
       .required()
       .key("onto", &Clone::onto, "the machine that restarts with the copy")
-      .required();
+      .required()
+      .key("same_machine_id", &Clone::same_machine_id, "in a managed cluster, the copy keeps the machine ID");
 }
 void describe(Keys<Replace>& keys) {
   keys.named("the \"replace\" action")
@@ -168,6 +171,29 @@ void describe(Keys<Join>& keys) {
   keys.named("the \"join\" action")
       .key("join", &Join::who, "starts \"spares\", or named agents that have left")
       .required();
+}
+void describe(Keys<ClusterLeave>& keys) {
+  keys.named("the \"cluster_leave\" action")
+      .key("cluster_leave", &ClusterLeave::who,
+           "removes one of these machines from a managed cluster; it keeps running for a while, is reset, and joins "
+           "again after \"for\"")
+      .required();
+}
+void describe(Keys<ClusterRecover>& keys) {
+  keys.named("the \"cluster_recover\" action")
+      .key("cluster_recover", &ClusterRecover::who,
+           "runs \"nomad cluster recover\" on one of these servers; it refuses if it finds a leader")
+      .required();
+}
+void describe(Keys<ClusterRestore>& keys) {
+  keys.named("the \"cluster_restore\" action")
+      .key("cluster_restore", &ClusterRestore::who,
+           "runs \"nomad cluster restore\" on one of these servers, with a backup of an earlier moment; it refuses if "
+           "it finds a leader")
+      .required()
+      .key("reinstalled", &ClusterRestore::reinstalled, "the machine gets an empty disk and a new machine ID first")
+      .key("new_cluster", &ClusterRestore::new_cluster,
+           "a drill with -new-cluster, on a machine that is not in use; it ends after \"for\"");
 }
 void describe(Keys<Partition>& keys) {
   keys.named("the \"partition\" action")
@@ -236,7 +262,8 @@ void describe(Keys<ForgetConnections>& keys) {
 void describe(Keys<NewAddress>& keys) {
   keys.named("the \"new_address\" action")
       .key("new_address", &NewAddress::who, "gives these machines new IP addresses, and restarts their agents")
-      .required();
+      .required()
+      .key("late", &NewAddress::late, "the network comes up so long after the agent");
 }
 void describe(Keys<DiskSlow>& keys) {
   keys.named("the \"disk_slow\" action")

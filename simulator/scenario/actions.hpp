@@ -106,15 +106,18 @@ struct Reformat {
 /// The agents are killed and their data folders removed, by hand or by a script; the tasks that they ran go on.
 struct RemoveData {
   Selectors who;
+  bool server_only = false;  // only the folder `server`
 };
 /// A copy of the disk is made. After "for" the machine is switched off, and the copy is put back.
 struct Backup {
   Selectors who;
+  bool moves = false;  // the copy starts at once, at a new address
 };
 /// The machine starts again with a copy of another one's disk.
 struct Clone {
   Selectors who;
   Selectors onto;
+  bool same_machine_id = false;
 };
 /// The machine is gone for good, and a spare joins in its stead.
 struct Replace {
@@ -202,6 +205,19 @@ struct Join {
   Selectors who;
 };
 
+// --- the commands of a managed cluster ---
+struct ClusterLeave {
+  Selectors who;
+};
+struct ClusterRecover {
+  Selectors who;
+};
+struct ClusterRestore {
+  Selectors who;
+  bool reinstalled = false;  // the machine gets an empty disk first
+  bool new_cluster = false;
+};
+
 // --- the network ---
 struct Partition {
   Sides sides;
@@ -230,6 +246,7 @@ struct ForgetConnections {
 /// The machine gets another address, and its agent is restarted.
 struct NewAddress {
   Selectors who;
+  std::optional<Span> late{};
 };
 
 // --- clocks ---
@@ -295,7 +312,7 @@ using Action =
                  DiskCorrupt, DiskTorn, SyncError, ReadError, Clone, RemoveData, ConsulAway, Drain, Intrude,
                  VaultTrouble, ExpensiveRequest, Reboot, EngineRestart, EngineHang, OutOfMemory, Backup, ServiceTrouble,
                  ConsulKey, FailChecks, LookUpService, RebalanceJobs, PluginFault, DeviceFault, DiskReadOnly, DiskHang,
-                 NoDescriptors, ForgetConnections, NewAddress, StopAgent>;
+                 NoDescriptors, ForgetConnections, NewAddress, StopAgent, ClusterLeave, ClusterRecover, ClusterRestore>;
 
 /// Calls `each(Selector&)` with everyone the action names.
 template <class Act, class Each>

@@ -25,6 +25,8 @@
 
 namespace simulator {
 
+class ManagedLife;
+
 /// What a director works with. All of it outlives the director.
 struct Stage {
   Cluster& cluster;
@@ -37,6 +39,7 @@ struct Stage {
   FaultTimes& faults;  // told of each fault
   io_sim::Choices& choices;
   const Operations* only = nullptr;  // the operations that are carried out; null: all
+  ManagedLife* managed = nullptr;    // null unless the cluster is managed
 };
 
 class Director {
@@ -164,6 +167,12 @@ class Director {
   void come_back(const std::vector<NodeId>& who);
   void act(const Doing& doing, const ForceLeave& leave);
   void act(const Doing& doing, const Join& join);
+  // managed.cpp
+  std::optional<NodeId> one_server(const Selectors& selectors, bool must_be_unused);
+  void clone_member(const Clone& clone);
+  void act(const Doing& doing, const ClusterLeave& leave);
+  void act(const Doing& doing, const ClusterRecover& recover);
+  void act(const Doing& doing, const ClusterRestore& restore);
   // partitions.cpp
   void act(const Doing& doing, const Partition& partition);
   void act(const Doing& doing, const Heal& heal);
@@ -171,6 +180,7 @@ class Director {
   void act(const Doing& doing, const Flaky& flaky);
   void act(const Doing& doing, const ForgetConnections& fault);
   void act(const Doing& doing, const NewAddress& change);
+  void delay_network(NodeId node, core::Duration delay);
   std::optional<double> set_loss(std::optional<double> share);
   void worsen(Pair way, io_sim::Link link);
   void mend(Pair way);
@@ -235,6 +245,7 @@ class Director {
   io_sim::Choices& choices_;
   io_sim::Stream rng_;  // of the operation that is being carried out
   const Operations* only_;
+  ManagedLife* managed_;
   std::optional<NodeId> it_;  // whom the event concerned that the operation waited for
   CommandLine command_line_;
   std::vector<Operation> carried_out_;

@@ -97,8 +97,23 @@ void Director::act(const Doing&, const NewAddress& change) {
     cluster_.give_new_address(node);
     tell(fmt::format("{} is restarted at the new address {}", cluster_.name(node), cluster_.plan(node).ip));
     cluster_.world().kill(node);
+    if (change.late) delay_network(node, draw(rng_, *change.late));
     cluster_.world().start(node);
   }
+}
+
+void Director::delay_network(NodeId node, core::Duration delay) {
+  io_sim::World& world = cluster_.world();
+  std::vector<NodeId> others;
+  for (NodeId other = 0; other < cluster_.size(); ++other)
+    if (other != node) others.push_back(other);
+  const std::array cuts{world.network().cut_between({node}, others), world.network().cut_between(others, {node})};
+  world.host(node).set_network_up(false);
+  world.at(world.now() + delay, [this, &world, node, cuts] {
+    for (const io_sim::CutId cut : cuts) world.network().heal(cut);
+    world.host(node).set_network_up(true);
+    tell(fmt::format("the network of {} comes up", cluster_.name(node)));
+  });
 }
 
 // What a link was like before the first of those that made it worse.

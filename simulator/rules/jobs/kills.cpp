@@ -1,5 +1,6 @@
-// KILL: a client signals a task only if its allocation has to stop, or for a cause in kill_causes.hpp. It sends the
-// kill signal first, and allows the task `kill_timeout` to exit. A stopped allocation eventually becomes terminal.
+// KILL: a client signals a task only if its allocation has to stop, if its DNS server has moved, or for a cause in
+// kill_causes.hpp. It sends the kill signal first, and allows the task `kill_timeout` to exit. A stopped allocation
+// eventually becomes terminal.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -17,7 +18,11 @@ class Kills final : public Promise {
  public:
   using Promise::Promise;
 
-  Wrong starting(const Moment&, const Process& process) override {
+  Wrong starting(const Moment& moment, const Process& process) override {
+    const Alloc stored = moment.state.alloc(process.alloc_id);
+    if (const auto node = stored != nullptr ? moment.state.node(stored->node_id) : nullptr)
+      if (const auto server = node->attributes.find("unique.dns.address"); server != node->attributes.end())
+        name_servers_[process.host].emplace(server->second);
     asked_[{process.alloc_id, process.task}].reset();
     return std::nullopt;
   }
@@ -31,7 +36,8 @@ class Kills final : public Promise {
     };
     if (signal == sigkill && is_given_up(moment, *alloc, task)) return std::nullopt;
     if (has_to_stop(moment, *alloc)) stopping_.insert(alloc->id);
-    const bool may_end = stopping_.contains(alloc->id) || has_own_cause(past_, *alloc, task);
+    const bool may_end =
+        stopping_.contains(alloc->id) || has_own_cause(past_, *alloc, task) || follows_name_server(process, *alloc);
     const bool may_be_notice = is_notified(past_, *alloc, task, signal);
     // There is no entry if the task started before this rule did.
     const auto run = asked_.find({process.alloc_id, process.task});
@@ -78,6 +84,17 @@ class Kills final : public Promise {
                                          moment.hosts.plugin_faults(on_client) != Hosts::PluginFaults::none);
   }
 
+  // A service restarts for its client's DNS server only if that had another address when a task started there.
+  bool follows_name_server(const Process& process, const model::Allocation& on_client) const {
+    constexpr std::string_view words = "The DNS server has moved to ";
+    const auto known = name_servers_.find(process.host);
+    if (known == name_servers_.end() || on_client.job->is_batch()) return false;
+    return std::ranges::any_of(events_of_last_run(on_client.task_states.at(process.task)), [&](const auto& event) {
+      return event.restart_reason.starts_with(words) &&
+             known->second != std::set<std::string>{event.restart_reason.substr(words.size())};
+    });
+  }
+
   bool has_to_stop(const Moment& moment, const model::Allocation& on_client) const {
     const Alloc stored = moment.state.alloc(on_client.id);
     // After a restore, only the client may know that the servers had stopped the allocation.
@@ -113,7 +130,8 @@ class Kills final : public Promise {
 
   // the first kill signal of each task's current run, keyed by allocation and task
   std::map<std::pair<std::string, std::string>, std::optional<Asked>> asked_;
-  std::set<std::string> stopping_;  // allocations that have had a reason to stop
+  std::set<std::string> stopping_;                               // allocations that have had a reason to stop
+  std::map<std::uint32_t, std::set<std::string>> name_servers_;  // by host
 };
 
 }  // namespace
