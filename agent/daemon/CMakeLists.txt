@@ -4,4 +4,4 @@ target_sources(agent_daemon
   PRIVATE banner.cpp calls_thread.cpp daemon.cpp data_folders.cpp host_config.cpp host_thread.cpp journal.cpp recorder.cpp web_ui.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES banner.hpp calls_thread.hpp daemon.hpp data_folders.hpp host_config.hpp host_thread.hpp journal.hpp recorder.hpp ui_files.hpp web_ui.hpp)
 target_link_libraries(agent_daemon
-  PUBLIC core_adoption core_agent io_real_fetch io_real_host io_real_loop PRIVATE agent_config io_real_asio io_real_engine io_real_outgoing io_real_plugins io_real_thread ui_files fmt::fmt Threads::Threads)
+  PUBLIC core_adoption core_agent io_real_fetch io_real_host io_real_loop PRIVATE agent_config io_real_asio io_real_engine io_real_http io_real_outgoing io_real_plugins io_real_thread ui_files fmt::fmt Threads::Threads)

@@ -54,6 +54,7 @@ struct TroubledServer {
   std::string impairment;  // empty: it has failed, unless it is working
   bool is_working = false;
   std::map<std::string, std::string> warnings{};  // by the keys of core/model/machine_warnings.hpp
+  bool is_peer = true;  // false for a server of a managed cluster that Raft lacks, and is not about to add
 };
 
 struct RaftPeer {
@@ -139,8 +140,10 @@ class View {
   /// Since the leader was last heard from; 0 on the leader.
   virtual Duration last_contact() const = 0;
   virtual std::vector<Member> members() const = 0;
-  /// The servers of this region that have failed, are impaired or have warnings.
+  /// The servers of this region that have failed, are impaired, have warnings or are not Raft peers.
   virtual std::vector<TroubledServer> troubled_servers() const { return {}; }
+  /// Raft has two servers, and both vote.
+  virtual bool has_two_voters() const { return false; }
   virtual std::vector<RaftPeer> raft_peers() const = 0;
   virtual std::uint64_t raft_configuration_index() const = 0;
   virtual model::AutopilotConfig autopilot_config() const = 0;
@@ -406,6 +409,10 @@ struct UseServers {
   std::vector<std::string> addresses;
   std::function<Answer(int found, const std::string& error)> answer;
 };
+/// The leader of a managed cluster says where it is (core/trust/server_hint.hpp). Nothing has been verified yet.
+struct TakeServerHint {
+  std::string hint;
+};
 /// The metadata of this client's node changes; nothing takes a key away. The reply is made of View::metadata() once
 /// that is on the disk.
 struct ChangeMetadata {
@@ -458,7 +465,8 @@ struct OutcomeKinds
                          MonitorLogs, FollowEvents, JoinServers, ForceLeave, GossipKeys, RemovePeer, TransferLeadership,
                          TellTasks, SaveSnapshot, RestoreArchive, TalkToTask, SetSchedulers, Measure, AskIdentity,
                          ReadResetIndex, FetchDocument, RenewNodeIdentity, UseServers, ChangeMetadata, CallNode,
-                         CollectAllocs, ReloadAgent, ToServer, Inspect, ExportLogs, ReadInRegion, ReadHostFile> {};
+                         CollectAllocs, ReloadAgent, ToServer, Inspect, ExportLogs, ReadInRegion, ReadHostFile,
+                         TakeServerHint> {};
 using Outcome = base::Variant<OutcomeKinds>;
 
 /// What to do about a request. Pure: the same request over the same view gives the same outcome.

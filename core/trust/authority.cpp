@@ -8,6 +8,7 @@
 #include "core/crypto/certificate.hpp"
 #include "core/crypto/seal.hpp"
 #include "core/describe/text.hpp"
+#include "core/trust/generation.hpp"
 
 namespace core::trust {
 namespace {
@@ -36,6 +37,18 @@ std::string role_name(bool is_server, const std::string& region) {
 }
 
 std::string key_id_of(std::string_view public_key) { return base::hex_of_bytes(crypto::sha256(public_key)); }
+
+std::string server_name_problem(const std::string& name) {
+  constexpr std::size_t max_name_length = 253;
+  if (const auto address = Address::parse(name, 0)) return address->port == 0 ? "" : "it must not have a port";
+  const std::string host = base::lower_case(name.starts_with("*.") ? name.substr(2) : name);
+  const auto is_label = [](std::string_view label) {
+    return !label.empty() && label.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == std::string_view::npos;
+  };
+  const bool is_name = name.size() <= max_name_length && host.find_first_not_of("0123456789.") != std::string::npos &&
+                       std::ranges::all_of(base::split(host, ".", base::EmptyParts::keep), is_label);
+  return is_name ? "" : "it is neither a DNS name nor an IP address";
+}
 
 std::string clock_problem(WallTime now) {
   if (start_of_year(2026) <= now && now < start_of_year(2100)) return "";
@@ -76,11 +89,16 @@ std::expected<void, std::string> certify(const model::ClusterTrust& trust, model
   // A leader whose clock is behind never shortens a certificate.
   auto request = request_until(std::max(now + trust.certificate_ttl, member.expiration_time), secret);
   request.common_name = role_name(member.server, trust.region);
-  request.subject = {{"OU", member.name}};
+  request.subject = {{"O", generation_text(trust.generation)}, {"OU", member.name}};
   request.dns_names = {request.common_name, "localhost"};
   // Nobody checks the address that a client claims, so only a server's is certified.
   for (const std::string& text : {std::string("127.0.0.1"), member.server ? member.http_address : ""})
     if (const auto address = Address::parse(text, 0)) request.ip_addresses.push_back(address->ip);
+  if (member.server)
+    for (const std::string& name : trust.server_names) {
+      const auto address = Address::parse(name, 0);
+      address ? request.ip_addresses.push_back(address->ip) : request.dns_names.push_back(name);
+    }
   request.public_key = base::from_base64(member.public_key).value_or("");
   request.signer_certificate = authority.certificate;
   request.signer_key = authority.key;
@@ -106,7 +124,7 @@ state::Ref<model::ClusterMember> server_named(const state::State& state, std::st
 bool is_excluded(const state::State& state, std::string_view gossip_name) {
   const auto trust = trust_of(state);
   if (trust == nullptr) return false;
-  const auto server = server_named(state, gossip_name.substr(0, gossip_name.rfind('.' + trust->region)));
+  const auto server = server_named(state, machine_name(gossip_name, trust->region));
   return server == nullptr || server->leaving;
 }
 

@@ -74,6 +74,7 @@ Done enrol(Call& call, Machine& machine, const core::trust::Invitation& invitati
       if (std::ranges::count(errors, pinned.error()) == 0) errors.push_back(pinned.error());
       continue;
     }
+    if (Done forgotten = machine.forget_original(*address); !forgotten) return forgotten;
     const auto request = machine.request(is_server, invitation.secret, address);
     if (Done saved = request ? machine.write(pinned_file, *pinned) : std::unexpected(request.error()); !saved)
       return saved;
@@ -137,10 +138,12 @@ void ask_another_server(Call& call, const std::string& name) {
   for (const Json& other : items(machines)) {
     if (text(other, "Name") == name || text(other, "Role") != "server" || truth(other, "Leaving")) continue;
     Api trial = call.api();
+    trial.options().servers.reset();
     trial.options().address = "https://" + text(other, "HTTPAddress");
     trial.options().patience = std::chrono::seconds(3);
     if (!trial.get("/v1/cluster/ca")) continue;
     call.api().options().address = trial.options().address;
+    call.api().options().servers.reset();
     return;
   }
 }
@@ -151,8 +154,10 @@ Done remove_machine(Call& call, const std::string& name, std::optional<core::Dur
     return std::unexpected(reason_of(allowed.error()));
   ask_another_server(call, name);
   if (Done drained = drain_deadline ? drain_machine(call, name, *drain_deadline) : Done(); !drained) return drained;
+  Json result;
   for (const std::int64_t until = call.io().now() + 60 * one_second;; call.io().sleep(one_second / 4)) {
     const auto step = call.api().remove(path);
+    result = step.value_or(Json());
     if (step ? truth(*step, "Removed") : step.error().status == 404) break;
     if (call.io().now() > until)
       return std::unexpected((step ? "the server is still a Raft peer" : reason_of(step.error())) +
@@ -161,6 +166,13 @@ Done remove_machine(Call& call, const std::string& name, std::optional<core::Dur
   // This fails harmlessly for a client.
   std::ignore = call.api().put("/v1/agent/force-leave", {{"node", name}, {"prune", "true"}});
   call.output(fmt::format("Removed {} and revoked its key", name));
+  if (const std::string when = text(result, "GossipKeyReplacement"); !when.empty())
+    call.output(when == "now" ? "The other servers now replace the gossip key"
+                              : "The other servers replace the gossip key once all of them are upgraded");
+  if (truth(result, "TwoVoters"))
+    call.warn(
+        "Warning: two voting servers remain. If either one fails, the other has no quorum. Add a third server "
+        "with `nomad cluster join -server`");
   return {};
 }
 
@@ -245,8 +257,13 @@ int reset(Call& call) {
     if (const auto code = refused(call, "Delete this machine's key and its copy of the cluster's state? [y/N]",
                                   "Nothing was deleted"))
       return *code;
+  const std::string name = machine.credentials() ? machine.credentials()->name : "NAME";
   const Done done = machine.reset();
-  if (done) call.output("Tasks that were not drained keep running until this machine reboots or joins again");
+  if (done)
+    call.output(
+        fmt::format("Tasks that were not drained keep running until this machine reboots or joins again\n"
+                    "If `nomad cluster members` still lists this machine, run `nomad cluster leave {}` on a server",
+                    name));
   return exit_code(call, done);
 }
 

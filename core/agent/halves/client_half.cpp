@@ -8,6 +8,7 @@ ClientHalf::ClientHalf(const Config& config, Rng& rng, Calls& calls) : table_(ca
   if (!config.client) return;
   client::Config own = *config.client;
   if (config.server) own.in_process_server = true;
+  own.is_member = !config.credentials.empty();
   client_.emplace(std::move(own), rng.fork(), section_);
 }
 

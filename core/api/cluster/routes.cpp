@@ -1,6 +1,7 @@
 #include "core/api/cluster/routes.hpp"
 
 #include "core/api/costs.hpp"
+#include "core/api/overview/member_problems.hpp"
 #include "core/crypto/seal.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
@@ -80,6 +81,7 @@ Outcome revoke_join_token(Call& call) {
 }
 
 Outcome list_machines(Call& call) {
+  const MemberStatuses statuses(call);
   boost::json::array out;
   call.state().rows<state::ClusterMembers>("", [&](const auto& one) {
     out.emplace_back(boost::json::object{{"Name", one->name},
@@ -87,6 +89,7 @@ Outcome list_machines(Call& call) {
                                          {"KeyID", one->key_id},
                                          {"HTTPAddress", one->http_address},
                                          {"Leaving", one->leaving},
+                                         {"Status", statuses.text_of(*one)},
                                          {"Generation", one->generation},
                                          {"ExpirationTime", describe::wall_time_text(one->expiration_time)}});
     return spend_on_row(call.budget);
@@ -100,6 +103,8 @@ Outcome rotate_authority(Call& call) {
   trust::add_authority(changed, half + new_secret(call), call.now.wall);
   return Write{state::SetClusterTrust{std::move(changed)}, done(), true};
 }
+
+Outcome take_server_hint(Call& call) { return TakeServerHint{call.request.body}; }
 
 template <Outcome (*handler)(Call&)>
 Outcome if_managed(Call& call) {
@@ -117,6 +122,7 @@ constexpr Route cluster_routes[] = {
         .on_loop(),
     {Method::put, "/v1/cluster/readmit", By::leader, needs::Nothing{}, if_managed<readmit>, Waits::no,
      max_join_body_bytes},
+    {Method::put, "/v1/cluster/hint", By::agent, needs::Nothing{}, take_server_hint, Waits::no, max_join_body_bytes},
     {Method::get, "/v1/cluster/credentials/:id", By::follower, needs::Nothing{}, if_managed<read_credentials>,
      Waits::for_a_change},
     {Method::get, "/v1/cluster/members", By::follower, node("read"), if_managed<list_machines>},

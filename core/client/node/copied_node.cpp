@@ -3,6 +3,8 @@
 namespace core::client {
 
 void CopiedNode::on(Turn& turn, const NodeIdsInUse&) {
+  is_refused_ = is_member_;
+  if (is_refused_) return;
   model::Node node = node_.get();
   const std::string old_id = std::exchange(node.id, turn.rng.uuid());
   node.secret_id = turn.rng.uuid();

@@ -10,6 +10,7 @@
 #include "core/server/consensus/repeated_dispatch.hpp"
 #include "core/server/world_effects.hpp"
 #include "core/state/limits.hpp"
+#include "core/trust/authority.hpp"
 
 namespace core::server {
 namespace {
@@ -166,7 +167,8 @@ void Consensus::peer_holds(const raft::ServerId& from, CommitMark mark) {
 
 bool Consensus::may_deliver(const raft::ServerId& from, const raft::Message& message, std::vector<Output>& out,
                             world::Effects& effects) {
-  const auto stop_as_older_copy = [&](const std::string& reason) {
+  const auto stop_as_older_copy = [&](std::string reason) {
+    if (trust::trust_of(state_) != nullptr) reason += ". `nomad cluster rejoin` does that";
     write_aside(witness_.mark_as_older_copy(reason), effects);
     stop(reason, out);
     return false;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/trust/authority.hpp"
+
 namespace core::server {
 
 bool RaftLink::Dropped::add(Instant now) {
@@ -57,8 +59,25 @@ void RaftLink::on(Turn& turn, const RaftReceived& received) {
                {{"from", carried.from}, {"its_cluster", carried.cluster}, {"cluster", replica_.cluster()}});
   } else {
     replica_->peer_holds(carried.from, {{carried.committed_term}, {carried.committed_index}});
-    replica_.run(turn, &Consensus::deliver, carried.from, carried.message);
+    if (may_deliver(turn, carried)) replica_.run(turn, &Consensus::deliver, carried.from, carried.message);
   }
+}
+
+// Only a managed cluster's servers take a new address without an operator.
+bool RaftLink::may_deliver(Turn& turn, const wire::rpc::RaftCarried& carried) {
+  if (replica_->has_caught_up() || trust::trust_of(replica_->state()) == nullptr) return true;
+  const raft::Server* const own = replica_.peers().find(replica_.id());
+  if (own == nullptr || own->address == config_.rpc_advertise.text()) return true;
+  const raft::Raft& raft = replica_.raft();
+  if (moved_voter_.admits(replica_.peers(), replica_.id(), {raft.log().last_term(), raft.last_index()}, carried.from,
+                          carried.message))
+    return true;
+  if (withheld_.add(turn.now.instant))
+    turn.log(world::LogLevel::warn, "nomad.raft",
+             "withholding votes: this server has moved, and votes once a leader or every other voter has checked its "
+             "log. If a voter is gone for good, run `nomad cluster recover` on a server that has not moved",
+             {{"from", own->address}, {"to", config_.rpc_advertise.text()}});
+  return false;
 }
 
 void RaftLink::on(Turn& turn, const PeerLost& lost) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "core/server/consensus/moved_voter.hpp"
 #include "core/server/leader/leader_role.hpp"
 
 namespace core::server {
@@ -31,6 +32,7 @@ class RaftLink {
     Instant log_again_at{};
   };
 
+  bool may_deliver(Turn& turn, const wire::rpc::RaftCarried& carried);
   bool is_beyond(Turn& turn, const raft::ServerId& to, const raft::Message& message);
 
   const Config& config_;
@@ -40,6 +42,8 @@ class RaftLink {
   LeaderRole& leader_;
   Dropped misdirected_;
   Dropped of_other_cluster_;
+  MovedVoter moved_voter_;
+  Dropped withheld_;
 };
 
 }  // namespace core::server

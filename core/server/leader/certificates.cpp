@@ -35,12 +35,12 @@ state::DeregisterNodes purge_of_strangers(Leader& leader, const model::ClusterTr
   return out;
 }
 
+}  // namespace
+
 std::string certificate_secret(Leader& leader) {
   const std::string salt = leader.rng().uuid();
   return crypto::derive(leader.config().keyring.secret.data + salt, salt, "certificate", crypto::key_bytes);
 }
-
-}  // namespace
 
 void Certificates::all_keys(VisitKey visit) {
   if (trust::trust_of(state()) != nullptr || leader().config().founders != nullptr) visit(certificates_key);

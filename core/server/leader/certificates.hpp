@@ -5,6 +5,9 @@
 
 namespace core::server {
 
+/// Returns a new secret for signing one certificate.
+std::string certificate_secret(Leader& leader);
+
 /// It has one key.
 class Certificates : public Reconciler {
  public:

@@ -83,7 +83,7 @@ class Leader {
   /// Returns a token for a computation, which completes with world::Computed.
   virtual world::ComputeToken next_computation() = 0;
   /// Sends an HTTP request. `then` receives the response, unless leadership has ended. Only a leader with a keyring
-  /// provider makes such calls.
+  /// provider, or of a managed cluster, makes such calls.
   using HttpAnswer = std::function<void(Now, const world::HttpAnswered&, Effects&)>;
   virtual void call_http(const world::CallHttp& /*call*/, const HttpAnswer& /*then*/, Effects& /*effects*/) {
     check(false, "this leader can make HTTP calls");
@@ -93,6 +93,8 @@ class Leader {
   virtual std::optional<Duration> time_without_leader() const { return std::nullopt; }
   /// Whether that time is unknown only because this server has not known a leader since it started.
   virtual bool follows_restart() const { return false; }
+  /// The raw keys of this server's gossip, the primary first.
+  virtual std::vector<std::string> gossip_keys() const { return {}; }
   /// Adds `more` to a counter metric. Counters are kept across leadership terms.
   virtual void count(const char* metric, std::uint64_t more) = 0;
 

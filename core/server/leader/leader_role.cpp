@@ -134,7 +134,9 @@ void LeaderRole::settled(Turn& turn, raft::ProposalId id, const Outcome& outcome
 }
 
 void LeaderRole::reconcile_peers(Turn& turn) {
-  if (is_established()) lead(turn).get<PeerSet>().reconcile(turn.now, turn.effects);
+  if (!is_established()) return;
+  lead(turn).get<PeerSet>().reconcile(turn.now, turn.effects);
+  lead(turn).get<ServerAddresses>().reconcile(turn.now, turn.effects);
 }
 
 // Clients that could not reach this server have backed off, and what they sent meanwhile arrives as if it were new.

@@ -61,9 +61,10 @@ class LeaderRole : public Leader {
   void call_http(const world::CallHttp& call, const HttpAnswer& then, Effects& effects) override;
   std::optional<Duration> time_without_leader() const override;
   bool follows_restart() const override { return follows_restart_ && share_heartbeat_settings(); }
+  std::vector<std::string> gossip_keys() const override { return pool_->gossip().keys(); }
   void count(const char* metric, std::uint64_t more) override { counted_[metric] += more; }
 
-  // For PeerSet, the only duty that uses Raft and gossip.
+  // For the few duties that use Raft and gossip.
   Replica& replica() { return replica_; }
   GossipPool& pool() { return pool_; }
   const ClusterIdentity& cluster() const { return cluster_; }

@@ -27,7 +27,10 @@
 #include "core/server/leader/rolling_restarts.hpp"
 #include "core/server/leader/scheduling/owed_evaluations.hpp"
 #include "core/server/leader/scheduling/scheduling.hpp"
+#include "core/server/leader/server_addresses.hpp"
+#include "core/server/leader/server_hints.hpp"
 #include "core/server/leader/variable_locks.hpp"
+#include "core/server/membership/gossip_keyring.hpp"
 #include "core/server/membership/peer_set.hpp"
 
 namespace core::server {
@@ -110,9 +113,10 @@ class DutyList {
 
 using UnresponsiveNodes = Nodes;  // for programs of release 0.5.0
 
-class Leadership : public DutyList<Restoring, Nodes, PeerSet, Drains, HandoverWatch, Deployments, Launches, Collection,
-                                   Keyring, Certificates, VariableLocks, Replication, CsiClaims, RollingRestarts,
-                                   Rebalancing, Gates, Scheduling, OwedEvaluations> {
+class Leadership
+    : public DutyList<Restoring, Nodes, PeerSet, Drains, HandoverWatch, Deployments, Launches, Collection, Keyring,
+                      Certificates, VariableLocks, Replication, CsiClaims, RollingRestarts, Rebalancing, Gates,
+                      ServerAddresses, ServerHints, GossipKeyring, Scheduling, OwedEvaluations> {
  public:
   using DutyList::DutyList;
 

@@ -17,6 +17,7 @@
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/server/requests/row_limits.hpp"
 #include "core/state/arrivals.hpp"
+#include "core/trust/authority.hpp"
 
 namespace core::server {
 namespace {
@@ -28,6 +29,7 @@ constexpr std::size_t max_events_a_registration = 4;
 constexpr std::size_t max_allocs_a_report = 4096;
 constexpr std::size_t max_updates_an_entry = 1024;  // then one is written at once; with a report's more it fits the log
 constexpr Duration heartbeat_when_in_doubt = 2s;    // whether there are two of a node
+constexpr Duration longest_registration_retry = 25s;
 constexpr double least_signatures_a_second = 100;
 constexpr std::int64_t signatures_at_once = 128;
 constexpr Duration longest_leave = 24h * 365 * 100;  // so that its end is a valid time
@@ -161,6 +163,7 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeRegister& 
     return refuse(caller, FailureCode::wrong_secret, wire::rpc::other_secret_text, effects);
   const bool is_in_its_pool = known && model::pool_named(known->node_pool) == model::pool_named(node.node_pool);
   if (!is_in_its_pool && !is_introduced(now, caller, body, effects)) return;
+  if (known && is_contested(now, caller, *known, body, effects)) return;
   if (is_second_agent(caller, node.id, twins_.registers(now.instant, node.id, body.life), effects)) return;
   // After a cut, the kernel still delivers what was sent on a connection that the client has closed.
   if (twins_.is_superseded(node.id, node.report_number))
@@ -259,6 +262,7 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeHeartbeat&
     return refuse(caller, FailureCode::refused, "invalid status for node", effects);
   if (body.status == model::NodeStatus::ready) undo_leave(now, *node, {body.life, false}, effects);
   const bool is_stopping = body.stop != wire::rpc::Stop::none;
+  if (is_stopping) twins_.stops(body.node_id);
   const Asking asking{is_identity_due(now, *node, body.secret_id, body.wants_identity), body.is_quick || is_stopping};
   // An agent that stops does not bring its node back.
   if (node->status == body.status || is_stopping) {
@@ -275,12 +279,24 @@ void Nodes::serve(Now now, const Caller& caller, const wire::rpc::NodeHeartbeat&
   leader_.propose(now, std::move(command), then_heard(caller, body.node_id, asking), effects);
 }
 
+// The registration of a copy would give the node another address, and so replace the original's allocations.
+bool Nodes::is_contested(Now now, const Caller& caller, const model::Node& known, const wire::rpc::NodeRegister& body,
+                         Effects& effects) {
+  if (known.http_addr == body.node->http_addr || trust::trust_of(leader_.state()) == nullptr) return false;
+  const auto until = twins_.contest(now.instant, known.id, body.life);
+  if (!until) return false;
+  if (known.status == model::NodeStatus::ready) heartbeats_.extend(known.id, *until + longest_registration_retry);
+  refuse(caller, FailureCode::unavailable, "waiting to see whether this node still runs at " + known.http_addr,
+         effects);
+  return true;
+}
+
 bool Nodes::is_second_agent(const Caller& caller, const std::string& node_id, Twins::Verdict verdict,
                             Effects& effects) {
   if (verdict == Twins::Verdict::found)
     log(effects, world::LogLevel::error, "nomad",
         "two agents run under one node ID because a client's data directory was copied. The first keeps the ID, and "
-        "the other registers as a new node",
+        "the other registers as a new node or, in a managed cluster, exits",
         {{"node_id", node_id}});
   if (verdict == Twins::Verdict::fine) return false;
   // The other has registered in its place: it registers again, as one that nobody knows.
@@ -319,6 +335,7 @@ void Nodes::reply_heard(Now now, const Caller& caller, const std::string& node_i
   const Twins::Asks asks = twins_.asks(now.instant, node_id);
   heard.stamp = asks.stamp;
   if (asks.soon) heard.heartbeat_ttl = std::min(heard.heartbeat_ttl, heartbeat_when_in_doubt);
+  twins_.expect(node_id, now.instant + heard.heartbeat_ttl);
   heard.servers = leader_.server_addresses();
   heard.index = leader_.state().index();
   heard.ineligible = node && node->scheduling_eligibility == model::Eligibility::ineligible;

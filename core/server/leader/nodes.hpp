@@ -44,6 +44,8 @@ class Nodes : public Duty {
   }
   /// Whether the command that marks this node down or disconnected is proposed, but not yet applied.
   bool is_expiring(const std::string& node_id) const { return expiring_.contains(node_id); }
+  /// Whether the node has registered or sent a heartbeat in this leadership.
+  bool has_heard(const std::string& node_id) const { return twins_.has_heard(node_id); }
   std::size_t watched() const { return heartbeats_.size(); }
   /// For each missed heartbeat, how long it took to commit the new status.
   const base::Samples& invalidations() const { return invalidations_; }
@@ -66,6 +68,9 @@ class Nodes : public Duty {
   void expired(Now now, const std::string& node_id, Effects& effects);
   /// Checks the introduction token. Returns false if the registration was rejected.
   bool is_introduced(Now now, const Caller& caller, const wire::rpc::NodeRegister& body, Effects& effects);
+  /// Rejects the registration for now if it may come from a copy of a member of a managed cluster.
+  bool is_contested(Now now, const Caller& caller, const model::Node& known, const wire::rpc::NodeRegister& body,
+                    Effects& effects);
   bool is_second_agent(const Caller& caller, const std::string& node_id, Twins::Verdict verdict, Effects& effects);
   /// Rejects the call and returns false unless the caller is the node's client.
   bool is_client_of(Now now, const Caller& caller, const model::Node& node, std::string_view shown, Effects& effects);

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <unordered_map>
 
@@ -27,6 +28,15 @@ class Twins {
   /// Call after registers(). Whether that process has sent a later registration; older releases send the `number` 0.
   bool is_superseded(const std::string& node_id, std::uint64_t number);
 
+  /// Call before registers() if the registration has another address than the node. Returns until when it must wait at
+  /// least, because the node's present agent may be alive. If that agent echoes its stamp, the caller is the second.
+  std::optional<Instant> contest(Instant now, const std::string& node_id, std::uint64_t life);
+  /// The node's agent was told to send its next heartbeat by this time.
+  void expect(const std::string& node_id, Instant due);
+  /// The node's agent has announced its end.
+  void stops(const std::string& node_id);
+  bool has_heard(const std::string& node_id) const { return nodes_.contains(node_id); }
+
   /// The values to send in the reply to the node's agent.
   struct Asks {
     std::uint64_t stamp = 0;
@@ -44,6 +54,9 @@ class Twins {
     std::uint64_t registration = 0;  // the highest number that `life` has sent
     std::uint64_t stamp = 0;         // token sent to an earlier process to test whether it is still alive
     Instant settled{};               // a previous process that is still alive sends a heartbeat by this time
+    std::uint64_t contender = 0;     // a process at another address that waits for the node
+    Instant due{};                   // of the next heartbeat of `life`
+    bool has_stopped = false;
   };
 
   Rng& rng_;

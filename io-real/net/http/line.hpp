@@ -45,6 +45,8 @@ class Line {
   /// Waits for data and appends it to `into`.
   std::expected<Got, std::string> receive(std::string& into, Deadline deadline);
 
+  /// The peer's certificates in PEM, or "" without TLS.
+  std::string peer_chain() const { return tls_ != nullptr ? tls_->chain() : ""; }
   /// For poll(). Call receive() once before, because the handshake may have brought data along.
   int descriptor() const { return socket_.get(); }
 

@@ -50,6 +50,29 @@ TEST_F(TwinsTest, OfTwoThatLiveTheFirstStays) {
   EXPECT_EQ(beats(3), Verdict::fine);
 }
 
+TEST_F(TwinsTest, ACopyElsewhereNeverRegistersWhileTheOriginalAnswers) {
+  registers(1);
+  twins_.expect("node", now_ + std::chrono::seconds(10));
+  ASSERT_TRUE(twins_.contest(now_, "node", 2));
+  EXPECT_EQ(beats(1), Verdict::fine);
+  ASSERT_TRUE(twins_.contest(now_, "node", 2));
+  EXPECT_EQ(beats(1, stamp()), Verdict::fine);
+  EXPECT_FALSE(twins_.contest(now_, "node", 2));
+  EXPECT_EQ(registers(2), Verdict::second);
+}
+
+TEST_F(TwinsTest, AnAgentThatHasMovedWaitsOnlyForOneHeartbeatOfItsFormerSelf) {
+  registers(1);
+  twins_.expect("node", now_ + std::chrono::seconds(10));
+  const auto until = twins_.contest(now_, "node", 2);
+  ASSERT_TRUE(until);
+  EXPECT_EQ(beats(1), Verdict::fine);  // delayed
+  EXPECT_FALSE(twins_.contest(*until, "node", 2));
+  EXPECT_EQ(registers(2), Verdict::fine);
+  twins_.stops("node");
+  EXPECT_FALSE(twins_.contest(now_, "node", 3));
+}
+
 TEST_F(TwinsTest, AgentsOfTheFirstReleaseTellNoLife) {
   registers(1);
   EXPECT_EQ(registers(0), Verdict::fine);

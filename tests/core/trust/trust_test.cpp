@@ -8,6 +8,7 @@
 #include "core/trust/authority.hpp"
 #include "core/trust/credentials.hpp"
 #include "core/trust/invitation.hpp"
+#include "core/trust/server_hint.hpp"
 
 namespace core::trust {
 namespace {
@@ -90,6 +91,29 @@ TEST_F(ManagedCluster, ARetiredCaAdmitsOnlyMembers) {
   replace_authority(today);
   EXPECT_FALSE(admits(minted));
   EXPECT_TRUE(admits(absent));
+}
+
+TEST_F(ManagedCluster, OnlyTheCaCanSayWhereTheLeaderIs) {
+  const Address rpc = Address::parse("10.0.0.9:4647").value();
+  const Credentials client = credentials_of(state, {});
+  // A member's name stands where a hint has its address.
+  EXPECT_EQ(read_server_hint(client, certified("10.0.0.66").certificate), std::nullopt);
+  replace_authority(today);
+  EXPECT_EQ(read_server_hint(client, server_hint(state, rpc, "secret")), rpc);
+
+  model::ClusterTrust other{.region = "global"};
+  add_authority(other, "other", today);
+  state::State stranger;
+  stranger.apply(1, state::SetClusterTrust{other});
+  EXPECT_EQ(read_server_hint(client, server_hint(stranger, rpc, "secret")), std::nullopt);
+  EXPECT_EQ(read_server_hint(client, "10.0.0.9:4647"), std::nullopt);
+}
+
+TEST_F(ManagedCluster, AServerNameIsADnsNameOrAnIpAddress) {
+  for (const char* name : {"nomad.example.com", "*.example.com", "LB-1", "192.0.2.1", "2001:db8::1"})
+    EXPECT_EQ(server_name_problem(name), "") << name;
+  for (const char* name : {"", "a..b", "a b", "a,b", "https://a", "a:4646", "192.0.2.1:4646", "192.0.2.300"})
+    EXPECT_NE(server_name_problem(name), "") << name;
 }
 
 TEST_F(ManagedCluster, AProofIsOfNoUseWithAnotherToken) {

@@ -291,6 +291,7 @@ std::vector<Input> listed_inputs() {
       {"PUT /v1/nodes/drain/plan", "nodes", R"({"NodeIDs": [<<,"$NODE">>]})"},
       {"PUT /v1/cluster/join", "blanks", "{<< >>}"},
       {"PUT /v1/cluster/readmit", "blanks", "{<< >>}"},
+      {"PUT /v1/cluster/hint", "blanks", "{<< >>}"},
       {"PUT /v1/cluster/tokens", "blanks", "{<< >>}"},
       {"PUT /v1/operator/rebalance/plan", "blanks", "{<< >>}"},
       {"PUT /v1/operator/rebalance", "jobs", R"({"Jobs": [<<,"web">>]})"},
