@@ -25,13 +25,13 @@ target_sources(agent_cli
     output/columns.cpp output/go_data.cpp output/times.cpp
     setup/completion.cpp setup/completion_install.cpp setup/setup_consul.cpp setup/setup_vault.cpp setup/tls_commands.cpp
     variables/var_commands.cpp variables/var_format.cpp variables/var_lock.cpp variables/var_put.cpp variables/var_spec.cpp
-    connections/connection_commands.cpp connections/connections.cpp families/connection.cpp
+    connections/connection_commands.cpp connections/connections.cpp connections/server_list.cpp families/connection.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     api.hpp call.hpp cli.hpp commands.hpp confirm.hpp example_file.hpp files.hpp json.hpp list_flags.hpp lookup.hpp streams.hpp
     acl/acl_format.hpp acl/redirect.hpp
     agent/server_format.hpp agent/ui.hpp
     allocs/alloc_format.hpp allocs/log_reader.hpp allocs/serving_format.hpp allocs/tail.hpp allocs/task_session.hpp allocs/terminal.hpp
-    connections/connections.hpp
+    connections/connections.hpp connections/server_list.hpp
     families/families.hpp
     jobs/deployment_format.hpp jobs/download.hpp jobs/eval_format.hpp jobs/job_file.hpp jobs/job_format.hpp jobs/job_functions.hpp jobs/gate_monitor.hpp jobs/monitor.hpp
     jobs/placement.hpp jobs/plan_format.hpp jobs/live_problems.hpp jobs/problem_format.hpp jobs/scaling_format.hpp

@@ -6,6 +6,7 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "agent/cli/connections/server_list.hpp"
 #include "agent/cli/output/columns.hpp"
 #include "core/describe/json.hpp"
 
@@ -91,19 +92,51 @@ std::string Api::unix_socket() const {
   return options_.address.starts_with(scheme) ? options_.address.substr(scheme.size()) : "";
 }
 
+ServerList* Api::servers() const {
+  return options_.servers && options_.servers->address() == options_.address ? options_.servers.get() : nullptr;
+}
+
+std::string Api::address_for(std::string_view target) const {
+  std::string out = !unix_socket().empty()       ? "http://127.0.0.1"
+                    : servers() == nullptr       ? options_.address
+                    : target.starts_with("/v1/") ? servers()->address_for(io_, target)
+                                                 : servers()->public_address(io_);
+  if (out.ends_with('/')) out.pop_back();
+  return out;
+}
+
+std::expected<io_real::net::http::HttpAnswer, std::string> Api::send(io_real::net::http::HttpCall& http) const {
+  if (servers() == nullptr) return io_.http(http);
+  bool has_passed_bytes = false;
+  const auto on_chunk = http.on_chunk;
+  if (on_chunk)
+    http.on_chunk = [&](std::string_view bytes) {
+      has_passed_bytes = true;
+      return on_chunk(bytes);
+    };
+  auto answer = io_.http(http);
+  http.on_chunk = on_chunk;
+  servers()->note_result(io_, answer && answer->status < 500);
+  // A call with a time limit has used it up.
+  if (answer || http.method != "GET" || has_passed_bytes || http.timeout != core::Duration{}) return answer;
+  const std::string target = http.url.substr(http.url.find('/', sizeof "https://"));
+  std::string elsewhere = address_for(target) + target;
+  if (elsewhere == http.url) return answer;
+  http.url = std::move(elsewhere);
+  return io_.http(http);
+}
+
 std::string Api::url_of(std::string_view path, const Query& query) const {
   Query all = query;
   if (!options_.region.empty()) all.try_emplace("region", options_.region);
   if (!options_.name_space.empty()) all.try_emplace("namespace", options_.name_space);
-  std::string url = unix_socket().empty() ? options_.address : "http://127.0.0.1";
-  if (url.ends_with('/')) url.pop_back();
-  url += path;
+  std::string url(path);
   char separator = path.contains('?') ? '&' : '?';
   for (const auto& [name, value] : all) {
     url += separator + name + '=' + url_escaped(value);
     separator = '&';
   }
-  return url;
+  return address_for(url) + url;
 }
 
 std::map<std::string, std::string> Api::credentials() const {
@@ -134,8 +167,7 @@ std::expected<std::string, ApiError> Api::call(std::string_view method, std::str
                                                const Json* body, std::function<bool(std::string_view)> on_chunk,
                                                std::initializer_list<std::uint16_t> statuses,
                                                io_real::net::http::HttpCall* raw) {
-  const std::string url = url_of(path, query);
-  io_real::net::http::HttpCall http = by_hand(std::string(method), url);
+  io_real::net::http::HttpCall http = by_hand(std::string(method), url_of(path, query));
   if (body) {
     http.headers["Content-Type"] = "application/json";
     http.body = boost::json::serialize(*body);
@@ -147,12 +179,14 @@ std::expected<std::string, ApiError> Api::call(std::string_view method, std::str
     http.read_body = std::move(raw->read_body);
   }
   http.on_chunk = std::move(on_chunk);
-  auto answer = io_.http(http);
+  auto answer = send(http);
   if (!answer) {
-    return std::unexpected(ApiError{0, fmt::format("{} \"{}\": {}", spoken(method), url, answer.error())});
+    return std::unexpected(
+        ApiError{0, fmt::format("{} \"{}\": {}{}", spoken(method), http.url, answer.error(), options_.advice)});
   }
   if (answer->status != 200 && std::find(statuses.begin(), statuses.end(), answer->status) == statuses.end()) {
-    const auto why = fmt::format("Unexpected response code: {} ({})", answer->status, trimmed(answer->body));
+    const auto why = fmt::format("Unexpected response code: {} ({}){}", answer->status, trimmed(answer->body),
+                                 answer->status == 400 ? options_.advice : "");
     return std::unexpected(ApiError{answer->status, why, std::move(answer->body)});
   }
   if (query.contains("per_page")) next_token_ = answer->headers["x-nomad-nexttoken"];

@@ -6,6 +6,7 @@
 #include <functional>
 #include <initializer_list>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -14,6 +15,8 @@
 #include "core/base/time.hpp"
 
 namespace agent::cli {
+
+class ServerList;
 
 /// Whom to ask, and as whom.
 struct ApiOptions {
@@ -25,6 +28,9 @@ struct ApiOptions {
   core::world::ClientTls tls;  // where the address begins with https://
   core::Duration patience{};   // with each call; zero: for ever
   std::string csi_secrets{};   // "key=value,key=value"
+  /// Of a named connection: the servers that may answer in place of its address.
+  std::shared_ptr<ServerList> servers{};
+  std::string advice{};  // added to the error if the agent cannot be reached or rejects the protocol
 };
 
 struct ApiError {
@@ -62,6 +68,11 @@ class Api {
   /// A websocket to be talked over: to whom, and as whom.
   io_real::net::http::WebSocketCall websocket(std::string_view path, const Query& query) const;
 
+  /// Sends a call that by_hand() has made. Only a GET is ever repeated, on another server of the connection.
+  std::expected<io_real::net::http::HttpAnswer, std::string> send(io_real::net::http::HttpCall& http) const;
+
+  /// The address for a request to `target`, a path with its query. With a connection, this may look for a server.
+  std::string address_for(std::string_view target) const;
   /// With the region and the namespace.
   std::string url_of(std::string_view path, const Query& query) const;
   /// Where the last list that was asked for in pages goes on; empty: it is complete.
@@ -77,6 +88,8 @@ class Api {
   /// Of an address such as "unix:///secrets/api.sock", which tasks have; "" for others.
   std::string unix_socket() const;
   std::map<std::string, std::string> credentials() const;
+  /// Null without a connection, and after `address` was changed to name one agent.
+  ServerList* servers() const;
   Streams& io_;
   ApiOptions options_;
   std::string next_token_;

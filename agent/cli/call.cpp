@@ -3,7 +3,6 @@
 #include <sys/random.h>
 
 #include <algorithm>
-#include <cctype>
 #include <variant>
 
 #include <fmt/format.h>
@@ -14,20 +13,6 @@
 #include "core/template/template.hpp"
 
 namespace agent::cli {
-namespace {
-
-/// As a shell reads it back.
-std::string shell_word(std::string_view word) {
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 || std::string_view("-_=./:,@").contains(static_cast<char>(c));
-  };
-  if (!word.empty() && std::ranges::all_of(word, is_plain)) return std::string(word);
-  std::string out = "'";
-  for (const char c : word) out += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
-  return out + "'";
-}
-
-}  // namespace
 
 Call::Call(const Command& command, std::span<const std::string> given, Streams& io)
     : command_(command), given_(given), io_(io), api_(io, ApiOptions{}) {
@@ -121,7 +106,10 @@ bool Call::parse() {
   if (options.address.empty() && set("NOMAD_ADDR")) options.address = usual_address;
   const bool had_namespace = !options.name_space.empty();
   const auto connected = command_.asks ? Connections(io_).complete(options) : std::expected<void, std::string>();
-  if (options.address.empty()) options.address = usual_address;
+  if (options.address.empty()) {
+    options.address = usual_address;
+    if (command_.asks) options.advice = advice_without_connection(io_);
+  }
   if (!had_namespace && !options.name_space.empty()) usual_namespace_ = options.name_space;
   if (!parsed && parsed.error().help) {
     print_help();

@@ -51,18 +51,20 @@ int serve_ui(Call& call, const std::string& path, std::uint16_t port, bool show_
   Api& api = call.api();
   if (const auto reached = api.get("/v1/agent/ui"); !reached && reached.error().status != 404)
     return call.fail("Error querying the agent: " + reached.error().text);
-  const std::string with_query = api.url_of("", {});
-  const std::string origin = with_query.substr(0, with_query.find('?'));
-  const std::string page = api.url_of(path.empty() ? "/ui/" : path, {}).substr(origin.size());
+  const std::string origin = api.address_for("");
+  const std::string first = api.url_of(path.empty() ? "/ui/" : path, {});
+  const std::string page = first.substr(first.rfind("/ui/"));
+  // Any server will do for the UI's questions about "this agent".
+  const auto choose_agent = [&api] { return api.address_for("/v1/"); };
   const auto announce = [&](const std::string& url) {
     call.output(fmt::format("URL for web UI: {}\nIt reaches {} with your credentials until you press Ctrl-C.", url,
-                            api.options().address));
+                            public_address(call.io(), api.options())));
     if (show_url) return;
     if (const auto opened = open_in_browser(call.io(), url); !opened)
       call.warn("Open the URL yourself: " + opened.error());
   };
   return call.fail("Error starting the proxy: " +
-                   io_real::net::http::serve_browser({api.by_hand("GET", origin), port, page}, announce));
+                   io_real::net::http::serve_browser({api.by_hand("GET", origin), port, page, choose_agent}, announce));
 }
 
 }  // namespace

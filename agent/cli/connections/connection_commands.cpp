@@ -176,6 +176,28 @@ int connection_list(Call& call) {
   return call.print(list, list.empty() ? "No connections" : format_table(rows));
 }
 
+int connection_env(Call& call) {
+  call.formats();
+  if (!call.parse()) return call.exit();
+  if (call.args.size() > 1) return call.usage("This command takes no or one argument: [<name>]");
+  // The variables of an earlier `connection env` must not count.
+  Streams io = call.io();
+  if (!call.args.empty()) io.environment["NOMAD_CONNECTION"] = call.args[0];
+  const Connections all(io);
+  if (all.selected().empty()) return call.fail(R"(Error: no connection is selected; see "nomad connection list")");
+  ApiOptions options{.address = ""};
+  if (const auto completed = all.complete(options); !completed) return call.fail("Error: " + completed.error());
+  boost::json::object set;
+  std::string lines;
+  for (const auto& [name, value] : variables_of(io, options)) {
+    if (!value.empty()) set[name] = value;
+    lines += value.empty() ? fmt::format("unset {};\n", name) : fmt::format("export {}={};\n", name, shell_word(value));
+  }
+  if (call.wants_format()) return call.print_formatted(set);
+  call.io().out(lines);
+  return 0;
+}
+
 int connection_use(Call& call) {
   if (!call.parse_one("<name>")) return call.exit();
   if (const auto used = Connections(call.io()).use(call.args[0]); !used) return call.fail("Error: " + used.error());

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "agent/cli/connections/server_list.hpp"
 #include "agent/cli/files.hpp"
 #include "agent/cli/json.hpp"
 #include "core/base/text.hpp"
@@ -58,6 +59,8 @@ std::string format_connection(const Connection& connection) {
   boost::json::object out;
   for (const auto& [key, field] : connection_keys)
     if (!(connection.*field).empty()) out[key] = connection.*field;
+  if (!connection.servers.empty())
+    out["Servers"] = boost::json::array(connection.servers.begin(), connection.servers.end());
   return pretty(out) + '\n';
 }
 
@@ -66,6 +69,11 @@ std::expected<Connection, std::string> parse_connection(std::string text) {
   if (!json) return std::unexpected(json.error());
   Connection out;
   for (const auto& [key, value] : members(*json)) {
+    if (key == "Servers") {
+      for (const Json& server : items(*value)) out.servers.push_back(cli::text(server));
+      if (value->is_array() && std::ranges::all_of(out.servers, is_server_address)) continue;
+      return std::unexpected("Servers must be a list of addresses such as https://10.0.0.11:4646");
+    }
     const auto* const known =
         std::ranges::find(connection_keys, key, [](const auto& row) { return std::string(row.first); });
     if (known == std::end(connection_keys)) return std::unexpected(fmt::format("unknown key \"{}\"", key));
@@ -85,7 +93,8 @@ std::expected<Connection, std::string> parse_connection(std::string text) {
 std::expected<Connection, std::string> connection_of(const Streams& io, const ApiOptions& options) {
   if (!options.tls.ca_path.empty() || options.tls.skip_verify)
     return std::unexpected("a connection cannot have -ca-path or -tls-skip-verify; name the CA with -ca-cert");
-  Connection out{options.address, options.region, options.name_space, options.token, "", options.tls.server_name};
+  Connection out{public_address(io, options), options.region, options.name_space, options.token, "",
+                 options.tls.server_name};
   for (const PemFile& file : pem_files) {
     if ((options.tls.*file.path).empty()) continue;
     auto bytes = read_text_input(io, options.tls.*file.path);
@@ -93,7 +102,44 @@ std::expected<Connection, std::string> connection_of(const Streams& io, const Ap
     if (!bytes->contains("-----BEGIN ")) return std::unexpected(options.tls.*file.path + " is not a PEM file");
     out.*file.text = std::move(*bytes);
   }
+  if (options.servers) options.servers->pass_on(io, out);
   return parse_connection(format_connection(out));
+}
+
+std::string public_address(const Streams& io, const ApiOptions& options) {
+  return options.servers && options.servers->address() == options.address ? options.servers->public_address(io)
+                                                                          : options.address;
+}
+
+std::map<std::string, std::string> variables_of(const Streams& io, const ApiOptions& options) {
+  return {{"NOMAD_ADDR", public_address(io, options)},
+          {"NOMAD_REGION", options.region},
+          {"NOMAD_NAMESPACE", options.name_space},
+          {"NOMAD_TOKEN", options.token},
+          {"NOMAD_CACERT", options.tls.ca_file},
+          {"NOMAD_CAPATH", options.tls.ca_path},
+          {"NOMAD_CLIENT_CERT", options.tls.cert_file},
+          {"NOMAD_CLIENT_KEY", options.tls.key_file},
+          {"NOMAD_TLS_SERVER_NAME", options.tls.server_name},
+          {"NOMAD_SKIP_VERIFY", options.tls.skip_verify ? "true" : ""}};
+}
+
+// Every user can see that this folder exists, but only root can read the configuration.
+std::string advice_without_connection(const Streams& io) {
+  if (!io.runs_programs || !file_exists(io, "/var/lib/nomad/cluster")) return "";
+  return "\n\nThis machine is in a managed cluster, and you have no current connection to it. On a server, run the\n"
+         "command as root, with sudo. Elsewhere, get a file from `nomad connection create NAME` on a server, and run\n"
+         "`nomad connection add NAME FILE`. `nomad connection list` shows the connections that you have.";
+}
+
+std::string shell_word(std::string_view word) {
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || std::string_view("-_=./:,@").contains(static_cast<char>(c));
+  };
+  if (!word.empty() && std::ranges::all_of(word, is_plain)) return std::string(word);
+  std::string out = "'";
+  for (const char c : word) out += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
+  return out + "'";
 }
 
 Connections::Connections(const Streams& io) : io_(io) {
@@ -158,7 +204,11 @@ std::expected<std::string, std::string> Connections::add(const std::string& name
   std::vector<std::pair<std::string, std::string>> files;
   for (const PemFile& file : pem_files)
     if (!(connection.*file.text).empty()) files.emplace_back(*folder + file.name, connection.*file.text);
-  files.emplace_back(*folder + connection_file, format_connection(connection));
+  Connection stored = connection;
+  std::filesystem::remove(*folder + servers_file, error);
+  if (!stored.servers.empty())
+    files.emplace_back(*folder + servers_file, format_servers(std::exchange(stored.servers, {})));
+  files.emplace_back(*folder + connection_file, format_connection(stored));
   for (const auto& [path, bytes] : files) {
     std::filesystem::remove(path, error);
     if (const auto written = write_new_file(io_, path, bytes); !written)
@@ -199,16 +249,21 @@ std::expected<void, std::string> Connections::complete(ApiOptions& options) cons
   const std::string name = selected();
   const auto connection = read(name);
   if (!connection) return std::unexpected(connection.error());
-  if (options.address.empty()) options.address = connection->address;
+  const bool names_no_agent = options.address.empty();
+  if (names_no_agent) options.address = connection->address;
   each_option(options, *connection, folder_ + '/' + name, [](std::string& option, const std::string& value) {
     if (option.empty()) option = value;
   });
+  if (names_no_agent && options.address.starts_with("https://") && !options.tls.skip_verify)
+    options.servers = std::make_shared<ServerList>(io_, *connection, folder_ + '/' + name, options.tls);
   return {};
 }
 
 void Connections::redirect(ApiOptions& options, const std::string& address) const {
   const bool was_used = applies_to(options);
   options.address = address;
+  options.servers.reset();
+  options.advice.clear();
   const auto connection = read(selected());
   if (!was_used || !connection || applies_to(options)) return;
   each_option(options, *connection, folder_ + '/' + selected(), [&](std::string& option, const std::string& value) {

@@ -3,7 +3,8 @@
 // Each is a folder in ~/.config/nomad/connections that only its owner can read. The file `current` beside them names
 // the one that commands use.
 //
-// Invariant: a connection's credentials go only to its own address, unless NOMAD_CONNECTION names it.
+// Invariant: a connection's credentials go only to its own address and to the servers that it has learned
+// (server_list.hpp), unless NOMAD_CONNECTION names it.
 #pragma once
 
 #include <expected>
@@ -25,12 +26,21 @@ struct Connection {
   std::string ca{};
   std::string certificate{};
   std::string key{};
+  std::vector<std::string> servers{};  // the addresses of a managed cluster; read() leaves it empty
 };
 
 std::string format_connection(const Connection& connection);
 std::expected<Connection, std::string> parse_connection(std::string text);
 /// Reads the files that the options name.
 std::expected<Connection, std::string> connection_of(const Streams& io, const ApiOptions& options);
+/// The address of an agent that answers, for people and for other programs.
+std::string public_address(const Streams& io, const ApiOptions& options);
+/// The variables that give these options to another program. Unset options have empty values.
+std::map<std::string, std::string> variables_of(const Streams& io, const ApiOptions& options);
+/// What to do after a request without any address has failed. Empty unless this machine is in a managed cluster.
+std::string advice_without_connection(const Streams& io);
+/// As a shell reads it back.
+std::string shell_word(std::string_view word);
 
 class Connections {
  public:

@@ -5,6 +5,7 @@ namespace agent::cli {
 
 int connection_add(Call& call);
 int connection_create(Call& call);
+int connection_env(Call& call);
 int connection_list(Call& call);
 int connection_remove(Call& call);
 int connection_use(Call& call);
@@ -27,6 +28,14 @@ constexpr Command connection_commands[] = {
              "the agent's address and CA. Requires a management token.",
      .run = connection_create,
      .examples = "nomad connection create -access write -namespace shop ada"},
+    {.name = "connection env",
+     .arguments = "[options] [<name>]",
+     .synopsis = "Print a connection as environment variables",
+     .help = "Prints shell commands that set the variables for Terraform, Nomad Pack and other programs that use the\n"
+             "Go client. They include the token. The default is the current connection.",
+     .run = connection_env,
+     .asks = false,
+     .examples = "nomad connection env production"},
     {.name = "connection list",
      .arguments = options,
      .synopsis = "List the named connections",

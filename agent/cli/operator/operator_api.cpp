@@ -33,13 +33,11 @@ bool has_query_parameter(std::string_view url, std::string_view name) {
 
 /// Expands "/v1/jobs", "localhost:4646/v1/jobs" or "https://..." to a full URL, with parameters from flags and the
 /// environment.
-std::string whole_url(std::string_view typed, const ApiOptions& options, const std::string& filter) {
+std::string whole_url(std::string_view typed, Api& api, const std::string& filter) {
+  const ApiOptions& options = api.options();
   std::string out(typed);
-  if (typed.starts_with('/') && options.address.starts_with("unix://")) {
-    out = "http://127.0.0.1" + out;
-  } else if (typed.starts_with('/')) {
-    out = options.address + out;
-    if (options.address.ends_with('/')) out.erase(options.address.size() - 1, 1);
+  if (typed.starts_with('/')) {
+    out = api.address_for(typed) + out;
   } else if (!has_scheme(typed)) {
     const bool is_sealed = options.address.starts_with("https://") || !options.tls.ca_file.empty() ||
                            !options.tls.ca_path.empty() || !options.tls.cert_file.empty();
@@ -106,8 +104,8 @@ int operator_api(Call& call) {
   if (flags.method.empty()) flags.method = call.io().has_input ? "POST" : "GET";
   if (ApiOptions& options = call.api().options();
       !call.args[0].starts_with('/') && !options.address.starts_with("unix:"))
-    Connections(call.io()).redirect(options, whole_url(call.args[0], options, ""));
-  const std::string url = whole_url(call.args[0], call.api().options(), flags.filter);
+    Connections(call.io()).redirect(options, whole_url(call.args[0], call.api(), ""));
+  const std::string url = whole_url(call.args[0], call.api(), flags.filter);
   if (flags.dry_run) {
     call.output(curl_command(call, flags, url));
     return 0;
@@ -135,11 +133,13 @@ int operator_api(Call& call) {
     call.io().out(bytes);
     return true;
   };
-  const auto answer = call.io().http(http);
-  if (!answer) return call.fail("Error performing request: " + answer.error());
+  const auto answer = call.api().send(http);
+  const std::string& advice = call.api().options().advice;
+  if (!answer) return call.fail("Error performing request: " + answer.error() + advice);
   note(fmt::format("< {}", answer->status));
   for (const auto& [name, value] : answer->headers) note(fmt::format("< {}: {}", name, value));
   call.io().out(answer->body);
+  if (answer->status == 400 && !advice.empty()) call.warn(advice);
   return 0;
 }
 

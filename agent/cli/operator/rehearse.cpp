@@ -58,18 +58,8 @@ constexpr std::array rehearse_flags{
 // Returns the environment for nomad-sim, including the connection settings. The token is passed this way because other
 // users can read command-line arguments.
 std::vector<std::string> simulator_environment(Call& call) {
-  const ApiOptions& options = call.api().options();
-  std::map<std::string, std::string> variables = call.io().environment;
-  variables["NOMAD_ADDR"] = options.address;
-  variables["NOMAD_REGION"] = options.region;
-  variables["NOMAD_NAMESPACE"] = options.name_space;
-  variables["NOMAD_TOKEN"] = options.token;
-  variables["NOMAD_CACERT"] = options.tls.ca_file;
-  variables["NOMAD_CAPATH"] = options.tls.ca_path;
-  variables["NOMAD_CLIENT_CERT"] = options.tls.cert_file;
-  variables["NOMAD_CLIENT_KEY"] = options.tls.key_file;
-  variables["NOMAD_TLS_SERVER_NAME"] = options.tls.server_name;
-  variables["NOMAD_SKIP_VERIFY"] = options.tls.skip_verify ? "true" : "false";
+  std::map<std::string, std::string> variables = variables_of(call.io(), call.api().options());
+  variables.insert(call.io().environment.begin(), call.io().environment.end());
   std::vector<std::string> out;
   for (const auto& [name, value] : variables) out.push_back(fmt::format("{}={}", name, value));
   return out;

@@ -127,7 +127,7 @@ class BrowserSession {
       request.headers.try_emplace(core::base::lower_case(name), value);
     HttpCall call = proxy_.agent;
     call.method = std::move(request.method);
-    call.url += request.target;
+    call.url = (proxy_.choose_agent ? proxy_.choose_agent() : call.url) + request.target;
     call.headers = std::move(request.headers);
     call.body = std::move(request.body);
     return call;

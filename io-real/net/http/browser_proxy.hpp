@@ -18,6 +18,8 @@ struct BrowserProxy {
   HttpCall agent;          // its `url` has no path, and its `headers` are the credentials
   std::uint16_t port = 0;  // 0: any
   std::string first_page;  // path and query
+  /// If set, returns the `url` for the next request. It is called from several threads.
+  std::function<std::string()> choose_agent{};
 };
 
 /// Calls `listening` with the URL to open, on another thread, and serves until the process ends. Returns only errors.

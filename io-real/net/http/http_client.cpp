@@ -53,6 +53,9 @@ std::expected<Socket, std::string> dial(const addrinfo& info, Clock::time_point 
   const int on = 1;
   ::setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   ::setsockopt(socket.get(), SOL_SOCKET, SO_KEEPALIVE, &on, sizeof on);
+  // A blocking query or a stream to a machine that has died fails after half a minute, instead of two hours.
+  for (const auto& [option, value] : {std::pair{TCP_KEEPIDLE, 15}, {TCP_KEEPINTVL, 5}, {TCP_KEEPCNT, 3}})
+    ::setsockopt(socket.get(), IPPROTO_TCP, option, &value, sizeof value);
   if (::connect(socket.get(), info.ai_addr, info.ai_addrlen) == 0) return socket;
   if (errno != EINPROGRESS) return failed("connect: " + go_error(errno));
   if (!wait_for(socket.get(), POLLOUT, deadline)) return failed("i/o timeout");
