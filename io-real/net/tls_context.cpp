@@ -153,6 +153,29 @@ std::expected<TlsContext, std::string> agent_context(const TlsFiles& files) {
   return context;
 }
 
+// The name that core::trust::add_authority() gives.
+bool is_managed_authority(const X509_NAME* name) {
+  std::array<char, 128> common_name{};
+  ::X509_NAME_get_text_by_NID(name, NID_commonName, common_name.data(), common_name.size());
+  return std::string_view(common_name.data()).starts_with("Nomad Cluster CA ");
+}
+
+// In a managed cluster a cross certificate for each earlier CA follows the agent's own. GnuTLS finds a trusted CA only
+// among the last two of a chain, and Java refuses more than ten certificates. So the HTTP port sends only the newest,
+// unless the caller is one of ours: it names its CAs (RFC 8446 §4.2.4), or asks for a role, as connections do.
+int shorten_chain(SSL* ssl, void* /*argument*/) {
+  const X509* const own = ::SSL_get_certificate(ssl);
+  if (own == nullptr || !is_managed_authority(::X509_get_issuer_name(own))) return 1;
+  const char* const asked = ::SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
+  const std::string_view name = asked == nullptr ? "" : asked;
+  const bool is_role = (name.starts_with("server.") || name.starts_with("client.")) && name.ends_with(".nomad");
+  const int max_cross_certificates = is_role || sk_X509_NAME_num(::SSL_get0_peer_CA_list(ssl)) > 0 ? 9 : 1;
+  STACK_OF(X509)* chain = nullptr;  // this connection's copy
+  SSL_get0_chain_certs(ssl, &chain);
+  while (sk_X509_num(chain) > max_cross_certificates) ::X509_free(sk_X509_pop(chain));
+  return 1;
+}
+
 bool lacks_certificate(const TlsFiles& files) { return files.cert_file.empty() || files.key_file.empty(); }
 
 }  // namespace
@@ -209,6 +232,7 @@ std::expected<TlsContext, std::string> server_context(const TlsFiles& files, boo
   if (asks && files.ca_file.empty()) return std::unexpected("VerifyIncoming set, and no CA certificate provided!");
   if (lacks_certificate(files)) return std::unexpected("tls.http requires both cert_file and key_file");
   auto context = agent_context(files);
+  if (context) ::SSL_CTX_set_cert_cb(context->get(), shorten_chain, nullptr);
   if (context && asks) ::SSL_CTX_set_verify(context->get(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
   return context;
 }
@@ -242,6 +266,9 @@ std::expected<TlsContext, std::string> client_context(const core::world::ClientT
   if (!context) return std::unexpected("tls: " + openssl_reason());
   ::SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
   if (std::string why = trust(context.get(), tls); !why.empty()) return std::unexpected(std::move(why));
+  for (const OwnedCertificate& authority : certificates_in(tls.ca_file))
+    if (is_managed_authority(::X509_get_subject_name(authority.get())))
+      ::SSL_CTX_add1_to_CA_list(context.get(), authority.get());
   if (tls.cert_file.empty() != tls.key_file.empty())
     return std::unexpected("Both client cert and client key must be provided");
   if (!tls.cert_file.empty())
