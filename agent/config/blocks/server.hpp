@@ -50,8 +50,10 @@ struct BackupConfig {
   std::optional<bool> enabled;  // default: in a managed cluster
   Duration interval = 12h;
   std::int32_t retain = 14;
+  std::vector<std::string> copy_command{};
+  Duration copy_timeout = 30min;
 };
-BOOST_DESCRIBE_STRUCT(BackupConfig, (), (enabled, interval, retain))
+BOOST_DESCRIBE_STRUCT(BackupConfig, (), (enabled, interval, retain, copy_command, copy_timeout))
 
 struct ServerConfig {
   bool enabled = false;

@@ -4,8 +4,10 @@
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include "core/agent/world_calls.hpp"
+#include "core/base/text.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/machine_warnings.hpp"
 #include "core/server/archive/archive.hpp"
 #include "core/server/archive/archive_bytes.hpp"
 #include "core/server/consensus/snapshots.hpp"
@@ -20,6 +22,9 @@ constexpr const char* new_backup_file = "backups/.new/archive";
 // The Raft log shares the disk's queue, and waits for one such write at most.
 constexpr std::size_t backup_write_bytes = 1 << 20;
 constexpr Duration longest_backup = 10min;
+constexpr Duration first_copy_pause = 5s;
+constexpr Duration longest_copy_pause = 10min;
+constexpr std::uint64_t max_copy_output_bytes = 4096;
 
 class VerifyBackup final : public world::Work {
  public:
@@ -54,12 +59,15 @@ bool Backups::is_due(WallTime now) const {
 }
 
 void Backups::wake(Turn& turn) {
+  if (turn.now.instant >= copy_at_) copy(turn);
   if (turn.now.instant < look_at_) return;
   look_at_ = turn.now.instant + 1s;
   if (calls_.has_open() && turn.now.instant - began_at_ > longest_backup) report(turn, "it does not finish");
-  if (calls_.has_open() || !server_->has_caught_up()) return;
+  if (calls_.has_open()) return;
   began_at_ = turn.now.instant;
   if (!list_) return read_list(turn);
+  if (!copied_.empty()) return record_copy(turn);
+  if (!server_->has_caught_up()) return;
   if (is_due(turn.now.wall) || list_->trust_index != trust_index()) return save(turn);
   look_at_ =
       turn.now.instant + std::min<Duration>(list_->scheduled_at + config_.backups->interval - turn.now.wall, 1min);
@@ -74,7 +82,15 @@ void Backups::read_list(Turn& turn) {
         list_ = describe::from_json<BackupList>(
                     boost::json::parse(read.files.empty() ? "{}" : read.files.front().bytes, ignored))
                     .value_or(BackupList{});
-        look_at_ = later.now.instant;
+        if (config_.backups->copy_command.empty()) {
+          list_->uncopied.reset();
+        } else if (!list_->uncopied) {
+          // A new command begins with the newest backup.
+          list_->uncopied.emplace();
+          if (!list_->extra.empty() || !list_->scheduled.empty())
+            list_->uncopied->push_back(list_->extra.empty() ? list_->scheduled.back() : list_->extra);
+        }
+        look_at_ = copy_at_ = later.now.instant;
       });
 }
 
@@ -127,6 +143,12 @@ void Backups::publish(Turn& turn) {
   }
   for (; next.scheduled.size() > config_.backups->retain; next.scheduled.erase(next.scheduled.begin()))
     old.push_back(next.scheduled.front());
+  if (next.uncopied) {
+    std::erase_if(*next.uncopied,
+                  [&](const std::string& file) { return file == name || std::ranges::count(old, file) != 0; });
+    next.uncopied->push_back(name);
+    if (copied_ == name) copied_.clear();
+  }
   std::vector<world::DiskOp> ops{world::Rename{new_backup_file, "backups/" + name}, world::SyncDirectory{"backups"}};
   server::replace_file(ops, backup_list_folder, "list.json", boost::json::serialize(describe::to_json(next)));
   for (const std::string& file : old)
@@ -134,9 +156,58 @@ void Backups::publish(Turn& turn) {
       ops.emplace_back(world::Remove{"backups/" + file});
   write(turn, std::move(ops), [this, next, name](Turn& later) {
     list_ = next;
+    copy_at_ = later.now.instant;
     later.log(world::LogLevel::info, "agent", "saved a backup", {{"file", "backups/" + name}});
     report(later, "");
   });
+}
+
+void Backups::copy(Turn& turn) {
+  copy_at_ = Instant::never();
+  if (copy_calls_.has_open() || !copied_.empty() || !list_->uncopied || list_->uncopied->empty()) return;
+  const BackupSettings& settings = *config_.backups;
+  const std::string name = list_->uncopied->back();
+  world::RunProgram program{.argv = settings.copy_command,
+                            .timeout = settings.copy_timeout,
+                            .output_limit = max_copy_output_bytes,
+                            .inherits_env = true};
+  program.argv.push_back(settings.data_dir + "/backups/" + name);
+  ask(turn, copy_calls_, std::move(program), settings.copy_timeout + 1min,
+      [this, name](Turn& later, const world::ProgramRan& ran) { on_copy_ended(later, name, ran); });
+}
+
+// The output may contain secrets, so it goes to the log and not into the problem.
+void Backups::on_copy_ended(Turn& turn, const std::string& name, const world::ProgramRan& ran) {
+  if (ran.error.empty() && ran.exit_code == 0) {
+    turn.log(world::LogLevel::info, "agent", "copied a backup", {{"file", "backups/" + name}});
+    copied_ = name;
+    copy_pause_ = {};
+    copy_lost_its_file_ = false;
+    look_at_ = turn.now.instant;
+    return;
+  }
+  copy_at_ = turn.now.instant;
+  // A newer backup may have replaced the file. That excuses only one failure in a row.
+  const bool was_deleted = std::ranges::count(*list_->uncopied, name) == 0;
+  if (was_deleted && !std::exchange(copy_lost_its_file_, true)) return;
+  const std::string why = ran.error.empty() ? fmt::format("exit code {}", ran.exit_code) : ran.error;
+  turn.log(world::LogLevel::error, "agent", "failed to copy a backup",
+           {{"file", "backups/" + name},
+            {"error", why},
+            {"output", std::string(base::trimmed(ran.errors.empty() ? ran.output : ran.errors))}});
+  turn.notify(WarningChanged{model::machine_warning::backup_not_copied, why});
+  copy_pause_ = std::clamp(2 * copy_pause_, first_copy_pause, longest_copy_pause);
+  copy_at_ = turn.now.instant + copy_pause_;
+}
+
+// If the write fails, the next one has this change too.
+void Backups::record_copy(Turn& turn) {
+  std::erase(*list_->uncopied, std::exchange(copied_, ""));
+  if (list_->uncopied->empty()) turn.notify(WarningChanged{model::machine_warning::backup_not_copied, ""});
+  copy_at_ = turn.now.instant;
+  std::vector<world::DiskOp> ops;
+  server::replace_file(ops, backup_list_folder, "list.json", boost::json::serialize(describe::to_json(*list_)));
+  ask(turn, calls_, world::DiskBatch{{}, std::move(ops)}, no_limit, [](Turn&, const world::DiskBatchDone&) {});
 }
 
 void Backups::write(Turn& turn, std::vector<world::DiskOp> ops, std::function<void(Turn&)> then) {
