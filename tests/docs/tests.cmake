@@ -11,9 +11,10 @@ if(TARGET nomad AND TARGET nomad-sim)
     "MANUAL_TABLES_BIN=$<TARGET_FILE:manual_tables>;${docs_environment}")
   add_test(NAME docs.tls_under_load COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/tls_under_load_test.py)
   add_test(NAME docs.production COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/production_test.py)
+  add_test(NAME docs.maintenance COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/maintenance_test.py)
   add_test(NAME docs.blocks COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/blocks_test.py)
-  set_tests_properties(docs.blocks docs.tls_under_load docs.production PROPERTIES TIMEOUT 600 COST 100 SKIP_RETURN_CODE 77
-    LABELS processes ENVIRONMENT "${docs_environment}")
+  set_tests_properties(docs.blocks docs.tls_under_load docs.production docs.maintenance PROPERTIES TIMEOUT 600 COST 100
+    SKIP_RETURN_CODE 77 LABELS processes ENVIRONMENT "${docs_environment}")
 
   # Each page with examples is a test. ctest finds these pages when it starts, so CMake does not have to run again after
   # a page is edited.
