@@ -93,12 +93,30 @@ struct KeysRequested {
 struct KeyringWritten {
   std::string error;
 };
+/// Replace our own keys, and tell nobody. From then on we refuse all queries about keys, so none travels by gossip.
+struct KeysAssigned {
+  std::vector<std::string> keys;        ///< raw, the primary first; the event is ignored if none is valid
+  std::vector<std::string> to_store{};  ///< for KeyringChanged, if any: the keys with which a later life starts
+};
+/// Ping this address once over UDP and once over TCP, whether or not it is a member. Gossip::ping_result() tells what
+/// has answered. It affects no member's status.
+struct PingRequested {
+  std::string name;
+  Address address;
+};
 /// The deadline has come.
 struct Woken {};
 
-using Event = std::variant<DatagramReceived, StreamAccepted, StreamConnected, StreamFailed, StreamReceived,
-                           StreamClosed, JoinRequested, LeaveRequested, ForceLeaveRequested, TagsChanged,
-                           UserEventRequested, QueryRequested, QueryReplied, KeysRequested, KeyringWritten, Woken>;
+using Event =
+    std::variant<DatagramReceived, StreamAccepted, StreamConnected, StreamFailed, StreamReceived, StreamClosed,
+                 JoinRequested, LeaveRequested, ForceLeaveRequested, TagsChanged, UserEventRequested, QueryRequested,
+                 QueryReplied, KeysRequested, KeyringWritten, Woken, KeysAssigned, PingRequested>;
+
+/// Which pings of a PingRequested have been answered so far.
+struct PingResult {
+  bool udp = false;
+  bool tcp = false;
+};
 
 // Effects.
 
@@ -227,6 +245,8 @@ BOOST_DESCRIBE_STRUCT(QueryRequested, (), (request, name, payload, nodes, tags, 
 BOOST_DESCRIBE_STRUCT(QueryReplied, (), (query, payload))
 BOOST_DESCRIBE_STRUCT(KeysRequested, (), (request, operation, key, relay_factor))
 BOOST_DESCRIBE_STRUCT(KeyringWritten, (), (error))
+BOOST_DESCRIBE_STRUCT(KeysAssigned, (), (keys, to_store))
+BOOST_DESCRIBE_STRUCT(PingRequested, (), (name, address))
 BOOST_DESCRIBE_STRUCT(Woken, (), ())
 BOOST_DESCRIBE_STRUCT(SendDatagram, (), (to, bytes))
 BOOST_DESCRIBE_STRUCT(OpenStream, (), (stream, to))

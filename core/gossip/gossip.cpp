@@ -55,6 +55,8 @@ struct Gossip::Parts {
   void on(Turn& turn, const QueryReplied& event) { pool.serf().queries().on(turn, event); }
   void on(Turn& turn, const KeysRequested& event) { pool.serf().queries().ask_keys(turn, event); }
   void on(Turn& turn, const KeyringWritten& event) { pool.serf().queries().on(turn, event); }
+  void on(Turn& turn, const KeysAssigned& event) { pool.serf().queries().on(turn, event); }
+  void on(Turn& turn, const PingRequested& event) { pool.swim().on(turn, event); }
   void on(Turn&, const Woken&) {}
 
   void count(const Event& event, const std::vector<Effect>& effects, std::size_t from) {
@@ -145,6 +147,10 @@ std::string Gossip::primary_key() const {
   const auto& keys = parts_->pool.outbox().security().keyring;
   return keys.empty() ? "" : keys.primary();
 }
+
+const std::vector<std::string>& Gossip::keys() const { return parts_->pool.outbox().security().keyring.keys(); }
+
+PingResult Gossip::ping_result(const std::string& name) const { return parts_->pool.swim().ping_result(name); }
 
 const Member& Gossip::self() const { return members().at(parts_->pool.config().name); }
 

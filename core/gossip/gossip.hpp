@@ -43,6 +43,10 @@ class Gossip {
   const Member& self() const;
   /// The raw key that encrypts messages, or "".
   std::string primary_key() const;
+  /// All raw keys, the primary first.
+  const std::vector<std::string>& keys() const;
+  /// Of the last PingRequested with this name.
+  PingResult ping_result(const std::string& name) const;
   /// `agent-info`'s section "serf", under Serf's names.
   std::map<std::string, std::string> stats() const;
   /// memberlist's and Serf's metrics, under their names: "memberlist.udp.sent".

@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <utility>
 
 #include "core/base/base64.hpp"
 #include "core/gossip/queries.hpp"
@@ -14,6 +15,8 @@ constexpr std::string_view install_query = "_serf_install-key";
 constexpr std::string_view use_query = "_serf_use-key";
 constexpr std::string_view remove_query = "_serf_remove-key";
 constexpr std::string_view list_query = "_serf_list-keys";
+
+constexpr const char* assigned_keys_text = "the keys of this pool are not managed through gossip";
 
 // Serf's guess of how many keys fit a response, from where it counts down.
 constexpr std::size_t bytes_a_key = 25;
@@ -42,6 +45,7 @@ std::optional<T> decode_as(std::string_view payload) {
 }  // namespace
 
 void Queries::ask_keys(Turn& turn, const KeysRequested& request) {
+  if (has_assigned_keys_) return turn.out.push_back(KeysFinished{request.request, {}, assigned_keys_text});
   serf::Query query;
   query.name = name_of(request.operation);
   query.payload = serf::encode(serf::KeyRequest{request.key});
@@ -53,6 +57,16 @@ void Queries::ask_keys(Turn& turn, const KeysRequested& request) {
   const KeysTally nobody = asked.keys;
   if (std::string error = start(turn, std::move(query), std::move(asked), {}); !error.empty())
     turn.out.push_back(KeysFinished{request.request, nobody, std::move(error)});
+}
+
+void Queries::on(Turn& turn, const KeysAssigned& assigned) {
+  serf::Keyring keyring;
+  for (const std::string& key : assigned.keys)
+    if (const auto added = keyring.add(key); !added) turn.note(Level::error, "serf: " + added.error());
+  if (keyring.empty()) return;
+  has_assigned_keys_ = true;
+  outbox_.keyring() = std::move(keyring);
+  if (!assigned.to_store.empty()) turn.out.push_back(KeyringChanged{assigned.to_store});
 }
 
 void Queries::ask_who_we_are(Turn& turn) {
@@ -110,6 +124,8 @@ void Queries::change_keys(Turn& turn, const std::string& operation, const std::s
   const serf::Keyring before = keyring;
   if (!request) {
     turn.note(Level::error, "serf: Failed to decode key request");
+  } else if (has_assigned_keys_) {
+    response.message = assigned_keys_text;
   } else if (keyring.empty()) {
     response.message = operation == list_query ? "Keyring is empty (encryption not enabled)"
                                                : "No keyring to modify (encryption not enabled)";

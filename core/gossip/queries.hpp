@@ -29,6 +29,7 @@ class Queries {
   // Ours.
   void ask(Turn& turn, const QueryRequested& request);
   void ask_keys(Turn& turn, const KeysRequested& request);
+  void on(Turn& turn, const KeysAssigned& assigned);
   /// Somebody else bears our name: whose does the pool say it is?
   void ask_who_we_are(Turn& turn);
 
@@ -101,6 +102,7 @@ class Queries {
   std::vector<PendingKeys> pending_keys_;
   QueryId last_query_;
   bool resolving_name_ = false;
+  bool has_assigned_keys_ = false;
 };
 
 }  // namespace core::gossip

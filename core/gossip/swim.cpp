@@ -46,6 +46,7 @@ void Swim::start(Turn& turn) {
       identities_.intern(config_.name, config_.advertise, wire::serf::encode_tags(config_.tags), own_versions(config_));
   Node& node = table_.insert(turn.rng, identity);
   self_ = &node;
+  started_ = turn.now;
   accept(turn, node, identity, Incarnation{1});
   const Duration probe_stagger = turn.rng.between(Duration{}, config_.profile.probe_interval);
   probe_ticker_.start(turn.now + probe_stagger, config_.profile.probe_interval);
@@ -269,7 +270,9 @@ void Swim::refute(Turn& turn, Incarnation accused, const std::string& what) {
   awareness_.add(1);
   announce(node);
   changes_.push_back({Change::Kind::refreshed, node.name()});
-  turn.note(Level::warn, "memberlist: Refuting " + what);
+  // After a restart, the others remember the earlier life, or suspect it.
+  const bool follows_start = turn.now - started_ < config_.profile.push_pull_interval;
+  turn.note(follows_start ? Level::info : Level::warn, "memberlist: Refuting " + what);
 }
 
 void Swim::merge(Turn& turn, std::vector<wire::serf::NodeState> nodes) {

@@ -62,7 +62,9 @@ class Swim {
   void on(Turn& turn, const Address& from, const wire::serf::Suspect& suspect);
   void on(Turn& turn, const Address& from, const wire::serf::Alive& alive);
   void on(Turn& turn, const Address& from, const wire::serf::Dead& dead);
-  void tcp_contact(SeqNo seq_no) { prober_.tcp_contact(seq_no); }
+  void tcp_contact(SeqNo seq_no);
+  void on(Turn& turn, const PingRequested& request);
+  PingResult ping_result(const std::string& name) const;
   /// Takes in what another knows. Nothing that is gone comes back by it, and nobody is killed by it.
   void merge(Turn& turn, std::vector<wire::serf::NodeState> nodes);
   /// New metadata of our own, told to all.
@@ -108,6 +110,12 @@ class Swim {
     Instant expires;
   };
 
+  struct RequestedPing {
+    std::string name;
+    SeqNo seq_no;
+    PingResult result{};
+  };
+
   // swim.cpp: the rules
   Node& self() { return *self_; }
   /// Members other than ourselves that have not left: whom to probe, or to tell.
@@ -151,9 +159,11 @@ class Swim {
   Broadcasts broadcasts_;
   Forgotten forgotten_;
   std::map<SeqNo, RelayedPing> relayed_;
+  std::vector<RequestedPing> requested_pings_;  // oldest first
   std::set<std::pair<Instant, std::string>> suspicion_ends_;
   SeqNo last_seq_no_;
   bool leaving_ = false;
+  Instant started_;
   Instant objected_ = long_ago;  // when we last said directly that we have long since objected
   std::size_t serf_members_ = 1;
   Ticker probe_ticker_;

@@ -8,6 +8,7 @@ namespace {
 
 constexpr std::uint8_t nack_since = 4;      // memberlist protocol that knows nacks
 constexpr std::uint8_t tcp_ping_since = 3;  // and pings over TCP
+constexpr std::size_t max_requested_pings = 64;
 
 }  // namespace
 
@@ -112,11 +113,34 @@ void Swim::on(Turn& turn, const Address&, wire::serf::Ack&& ack) {
     return;
   }
   moves_.acked(seq_no);
+  for (RequestedPing& ping : requested_pings_)
+    if (ping.seq_no == seq_no) ping.result.udp = true;
   const auto relayed = relayed_.find(seq_no);
   if (relayed == relayed_.end()) return;
   const RelayedPing ping = relayed->second;
   relayed_.erase(relayed);
   send(turn, ping.requester, wire::serf::encode(wire::serf::Ack{ping.requested.value, std::nullopt}));
+}
+
+void Swim::tcp_contact(SeqNo seq_no) {
+  prober_.tcp_contact(seq_no);
+  for (RequestedPing& ping : requested_pings_)
+    if (ping.seq_no == seq_no) ping.result.tcp = true;
+}
+
+// The ping carries no broadcasts, because they would be lost on a closed port.
+void Swim::on(Turn& turn, const PingRequested& request) {
+  std::erase_if(requested_pings_, [&](const RequestedPing& ping) { return ping.name == request.name; });
+  if (requested_pings_.size() == max_requested_pings) requested_pings_.erase(requested_pings_.begin());
+  const SeqNo seq_no = ++last_seq_no_;
+  requested_pings_.push_back({request.name, seq_no});
+  outbox_.send(turn, request.address, wire::serf::encode(ping_of_ours(seq_no, request.name)));
+  tcp_pings_.push_back({seq_no, request.name, request.address, turn.now + config_.profile.probe_interval});
+}
+
+PingResult Swim::ping_result(const std::string& name) const {
+  const auto found = std::ranges::find(requested_pings_, name, &RequestedPing::name);
+  return found != requested_pings_.end() ? found->result : PingResult{};
 }
 
 RoundTrips* Swim::round_trips_to(std::string_view name) {

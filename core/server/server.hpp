@@ -81,6 +81,8 @@ struct Config {
   PureResults* pure_results = nullptr;
   /// Likewise: what the first leader of a simulated managed cluster writes. `cluster init` puts it into a snapshot.
   std::shared_ptr<const state::SetClusterTrust> founders{};
+  /// Likewise: the agent has the credentials of a managed cluster, so `gossip_key` is not an operator's setting.
+  bool is_managed = false;
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, version, revision, bootstrap_expect, dev, rpc_advertise,
@@ -192,7 +194,8 @@ struct EventKinds
                          world::Computed, Asked, RaftReceived, Answered, PeerLost, AskerLost, WriteRequested,
                          ReadRequested, JoinRequested, LeaveRequested, ForceLeaveRequested, KeysRequested,
                          RemovePeerRequested, TransferRequested, SnapshotRequested, RestoreRequested, SettingsChanged,
-                         Stalled, world::HttpAnswered> {};
+                         Stalled, world::HttpAnswered, gossip::KeysAssigned, gossip::PingRequested,
+                         gossip::LeaveRequested> {};
 using Event = base::Variant<EventKinds>;
 
 // --- effects, beside those on the world ---

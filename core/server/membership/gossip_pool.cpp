@@ -1,6 +1,7 @@
 #include "core/server/membership/gossip_pool.hpp"
 #include "core/trust/authority.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace core::server {
@@ -95,13 +96,26 @@ void GossipPool::on(Turn& turn, const Consensus::ConfigurationChanged&) {
   take_news(turn, news);
 }
 
+void GossipPool::on(Turn& turn, const gossip::LeaveRequested& leave) {
+  exit_ = std::max(exit_, Exit::begun);
+  run(turn, leave);
+}
+
 void GossipPool::wake(Turn& turn) {
   if (deadline() <= turn.now.instant) run(turn, gossip::Woken{});
 }
 
 void GossipPool::run(Turn& turn, const gossip::Event& event) {
   Membership::News news;
+  const auto from = std::ssize(turn.out);
   membership_->handle(turn.now, event, turn.out, news);
+  // The others are about to replace their key, and would log each packet that they cannot decrypt.
+  const auto is_contact = [](const world::Effect& effect) {
+    return base::holds_alternative<world::SendDatagram>(effect) || base::holds_alternative<world::OpenStream>(effect);
+  };
+  if (exit_ == Exit::done)
+    turn.out.erase(std::remove_if(turn.out.begin() + from, turn.out.end(), is_contact), turn.out.end());
+  if (exit_ == Exit::begun && news.left) exit_ = Exit::done;
   take_news(turn, news);
 }
 

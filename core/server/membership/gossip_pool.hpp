@@ -41,7 +41,8 @@ class GossipPool {
   using Hooks =
       parts::Hooks<parts::Timer, Started, world::DatagramReceived, world::StreamAccepted, world::StreamConnected,
                    world::StreamReceived, world::StreamClosed, JoinRequested, KeysRequested, ForceLeaveRequested,
-                   MembersChanged, SettingsChanged, Consensus::ConfigurationChanged>;
+                   MembersChanged, SettingsChanged, Consensus::ConfigurationChanged, gossip::KeysAssigned,
+                   gossip::PingRequested, gossip::LeaveRequested>;
   void on(Turn& turn, const Started&);
   void on(Turn& turn, const world::DatagramReceived& received);
   void on(Turn& turn, const world::StreamAccepted& accepted);
@@ -54,6 +55,10 @@ class GossipPool {
   void on(Turn& turn, const MembersChanged&);
   void on(Turn& turn, const ForceLeaveRequested& leave);
   void on(Turn& turn, const Consensus::ConfigurationChanged&);
+  void on(Turn& turn, const gossip::KeysAssigned& assigned) { run(turn, assigned); }
+  void on(Turn& turn, const gossip::PingRequested& ping) { run(turn, ping); }
+  /// Leaves the pool while the server keeps running, and then contacts nobody.
+  void on(Turn& turn, const gossip::LeaveRequested& leave);
   void wake(Turn& turn);
   Instant deadline() const { return membership_->deadline(); }
 
@@ -68,6 +73,7 @@ class GossipPool {
   Calls::Owner calls_;
   const Replica& replica_;
   std::optional<Membership> membership_;
+  enum class Exit { none, begun, done } exit_ = Exit::none;  // after gossip::LeaveRequested
   std::map<std::string, bool> reaped_;  // IDs of peers that gossip has forgotten, and whether they expired
 };
 

@@ -1,6 +1,9 @@
 // Small pools over a toy network: what all members agree on in the end.
 #include <gtest/gtest.h>
 
+#include "core/base/base64.hpp"
+#include "core/wire/serf/packet.hpp"
+#include "core/wire/serf/serf_message.hpp"
 #include "simulator/property/gossip_pool.hpp"
 
 namespace tests {
@@ -110,6 +113,57 @@ TEST_P(PoolOfFive, LivesWithLossAndDuplicates) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, PoolOfFive, testing::Range<std::uint64_t>(1, 21));
+
+TEST(Pool, AssignedKeysAreNeitherChangedNorListedByAQuery) {
+  const std::string old(32, 'o');
+  const std::string next(32, 'n');
+  Config config;
+  config.name = "a";
+  config.advertise = ToyPool::address(0);
+  config.keys = {old};
+  Gossip member(config, Rng(1));
+  config.advertise = ToyPool::address(1);
+  std::vector<Effect> said;
+  member.handle({}, KeysAssigned{{old, next}, {next}}, said);
+  const auto stored =
+      std::ranges::find_if(said, [](const Effect& one) { return std::holds_alternative<KeyringChanged>(one); });
+  ASSERT_NE(stored, said.end());
+  EXPECT_EQ(std::get<KeyringChanged>(*stored).keys, std::vector{next});
+
+  wire::serf::Security security;
+  ASSERT_TRUE(security.keyring.add(old));
+  wire::serf::Query query;
+  query.ltime = 1;
+  query.address = config.advertise.ip;
+  query.port = config.advertise.port;
+  query.timeout_ns = Duration(1s).count();
+  query.name = "_serf_list-keys";
+  query.payload = wire::serf::encode(wire::serf::KeyRequest{});
+  const std::string packet = wire::serf::encode(wire::serf::User{wire::serf::encode(query)});
+  said.clear();
+  member.handle({}, DatagramReceived{config.advertise, wire::serf::wrap_packet(packet, {}, security, {})}, said);
+  std::string answers;
+  for (const Effect& effect : said)
+    if (const auto* const sent = std::get_if<SendDatagram>(&effect))
+      for (const auto& message : wire::serf::decode_packet(sent->bytes, security).messages)
+        if (const auto* const user = std::get_if<wire::serf::User>(&message)) answers += user->bytes;
+  EXPECT_TRUE(answers.contains("not managed through gossip"));
+  EXPECT_FALSE(answers.contains(base::to_base64(next)));
+}
+
+TEST(Pool, ARequestedPingTellsUdpFromTcp) {
+  ToyPool pool = five(1);
+  const auto ping = [&] {
+    pool.tell(0, PingRequested{"b", ToyPool::address(1)});
+    pool.run_for(100ms);
+    return std::pair(pool.at(0).ping_result("b").udp, pool.at(0).ping_result("b").tcp);
+  };
+  EXPECT_EQ(ping(), std::pair(true, true));
+  pool.links.loss = 1;
+  EXPECT_EQ(ping(), std::pair(false, true));
+  pool.kill(1);
+  EXPECT_EQ(ping(), std::pair(false, false));
+}
 
 TEST(Pool, TheSameSeedTellsTheSameStory) {
   const auto story = [](std::uint64_t seed) {
