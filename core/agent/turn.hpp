@@ -56,11 +56,21 @@ struct NodeIdChanged {
 struct CallTimedOut {
   parts::Waiting call;
 };
+/// A part has found something wrong with this machine, which becomes a problem of the cluster. The key is one of
+/// model::machine_warning::all. An empty value ends the warning.
+struct WarningChanged {
+  std::string key;
+  std::string value;
+};
+/// Another agent has sent wire::rpc::GossipKeysWanted.
+struct GossipKeysAsked {
+  Caller caller;
+};
 
 /// All notice types. SessionOutput and SessionEnded come from drivers that run exec sessions themselves.
-struct NoticeKinds
-    : base::Alternatives<Started, Stopping, ExitWanted, Exiting, CallersLeft, CallerSent, RowsChanged, LeaderChanged,
-                         NoServerAnswers, NodeIdChanged, CallTimedOut, world::SessionOutput, world::SessionEnded> {};
+struct NoticeKinds : base::Alternatives<Started, Stopping, ExitWanted, Exiting, CallersLeft, CallerSent, RowsChanged,
+                                        LeaderChanged, NoServerAnswers, NodeIdChanged, CallTimedOut,
+                                        world::SessionOutput, world::SessionEnded, WarningChanged, GossipKeysAsked> {};
 using Notice = base::Variant<NoticeKinds, base::Copies::yes>;
 
 /// An api::Outcome and its request. Exactly one part handles each kind of outcome. That part may move from both fields,

@@ -71,6 +71,7 @@ Apply::Error Apply::on(const RemoveMember& command) {
   }
   model::ClusterTrust trust = *trusted->value;
   std::erase(trust.servers, member.key_id);
+  if (member.server && !trust.gossip_keyring.empty()) trust.gossip_keyring_exposed = true;
   trust.revoked.push_back({member.key_id, trust.authorities.back().generation});
   put_row<ClusterTrusts>(std::move(trust));
   erase_row<ClusterMembers>(member.key_id);

@@ -105,6 +105,7 @@ std::expected<std::string, std::string> redacted_archive(const core::server::Arc
         record != nullptr && record->trust != nullptr) {
       auto trust = std::make_shared<core::model::ClusterTrust>(*record->trust);
       trust->gossip_key.clear();
+      trust->gossip_keyring.clear();
       for (core::model::CertificateAuthority& authority : trust->authorities) authority.key.clear();
       record->trust = std::move(trust);
     }

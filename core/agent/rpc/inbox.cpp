@@ -44,6 +44,7 @@ void Inbox::take(Turn& turn, Transport::Asked& asked) {
   if (auto* more = base::get_if<wire::rpc::ApiMore>(&asked.body))
     return turn.notify(CallerSent{caller, std::move(more->message.data)});
   if (refuse_other_region(turn, asked)) return;
+  if (base::holds_alternative<wire::rpc::GossipKeysWanted>(asked.body)) return turn.notify(GossipKeysAsked{caller});
   if (auto* carried = base::get_if<wire::rpc::RaftCarried>(&asked.body)) {
     constexpr std::size_t max_raft_connections = 32;
     if (raft_connections_.size() < max_raft_connections && std::ranges::count(raft_connections_, asked.connection) == 0)

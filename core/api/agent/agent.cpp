@@ -7,6 +7,7 @@
 #include <boost/json/parse.hpp>
 
 #include "core/api/agent/inspection.hpp"
+#include "core/api/cluster/routes.hpp"
 #include "core/api/routes.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
@@ -148,7 +149,7 @@ Outcome agent_keyring(Call& call) {
     return json_answer(
         json::object{{"Messages", std::move(messages)}, {"Keys", std::move(keys)}, {"NumNodes", tally.nodes}}, pretty);
   };
-  return wanted;
+  return cluster::change_gossip_keys(call, std::move(wanted));
 }
 
 Outcome agent_use_servers(Call& call) {

@@ -19,12 +19,19 @@ Outcome add_member(Call& call, state::AddMember command, const std::string& goss
       !issued)
     return failure(500, issued.error());
   command.time = call.now.wall;
+  // With the keyring in the state, all servers can store this.
+  if (!trust::trust_of(call.state())->gossip_keyring.empty()) command.member.join_time = call.now.wall;
   const auto answer = [key_id = command.member.key_id, gossip_key](std::uint64_t index, const state::Applied& applied,
                                                                    const state::State& state) {
     const auto added = state.row<state::ClusterMembers>(key_id);
     if (!applied.error.empty() || added == nullptr) return failure(409, applied.error);
+    if (added->leaving)
+      return failure(
+          409, fmt::format("this machine is being removed; finish that with `nomad cluster leave {}`", added->name));
     boost::json::object out{{"Credentials", describe::to_json(trust::credentials_of(state, *added))}};
-    if (added->server) out["GossipKey"] = base::to_base64(gossip_key);
+    const auto trusted = trust::trust_of(state);
+    if (added->server)
+      out["GossipKey"] = trusted->gossip_keyring.empty() ? base::to_base64(gossip_key) : trusted->gossip_key;
     if (const auto token = state.row<state::AclTokens>(added->accessor_id)) out["Token"] = token->secret_id;
     return written(std::move(out), index, false);
   };
@@ -43,10 +50,12 @@ Outcome read_authorities(Call& call) {
   for (const trust::TrustedServer& one : trust::credentials_of(call.state(), {}).servers)
     servers.emplace_back(boost::json::object{
         {"HTTPAddress", one.http_address}, {"RPCAddress", one.rpc_address}, {"SerfAddress", one.serf_address}});
-  return json_answer(call, boost::json::object{{"Authorities", std::move(authorities)},
-                                               {"Servers", std::move(servers)},
-                                               {"Region", trusted->region},
-                                               {"Time", call.now.wall.unix_ns}});
+  Answer out = json_answer(call, boost::json::object{{"Authorities", std::move(authorities)},
+                                                     {"Servers", std::move(servers)},
+                                                     {"Region", trusted->region},
+                                                     {"Time", call.now.wall.unix_ns}});
+  add_query_headers(call, trusted->modify_index, out);
+  return out;
 }
 
 Outcome join(Call& call) {

@@ -12,8 +12,8 @@ namespace {
 
 Answer removal_answer(bool is_removed) { return json_answer(boost::json::object{{"Removed", is_removed}}, false); }
 
-WriteAnswer removal_written(bool is_removed) {
-  return [=](std::uint64_t, const state::Applied&, const state::State&) { return removal_answer(is_removed); };
+WriteAnswer removal_written(Answer answer) {
+  return [answer = std::move(answer)](std::uint64_t, const state::Applied&, const state::State&) { return answer; };
 }
 
 // Returns a server that can lead without this one.
@@ -48,7 +48,7 @@ std::optional<Outcome> leave_raft(const Call& call, const model::ClusterMember& 
     if (machine.leaving) return is_named ? Outcome(removal_answer(false)) : RemovePeer{peer.id, ""};
   }
   if (machine.leaving || call.query.flag("dry_run")) return std::nullopt;
-  return Write{state::RemoveMember{machine.key_id, true}, removal_written(false)};
+  return Write{state::RemoveMember{machine.key_id, true}, removal_written(removal_answer(false))};
 }
 
 // Empty if no node has the name. A node's secret is a credential too, so its row must go.
@@ -65,11 +65,11 @@ state::DeregisterNodes purge_of_nodes(Call& call) {
   return out;
 }
 
-Outcome purge_nodes(Call& call, Answer otherwise) {
+Outcome purge_nodes(Call& call, Answer otherwise, const Answer& purged) {
   state::DeregisterNodes purge = purge_of_nodes(call);
   if (purge.node_ids.empty()) return otherwise;
   if (call.query.flag("dry_run")) return removal_answer(false);
-  return Write{std::move(purge), removal_written(true)};
+  return Write{std::move(purge), removal_written(purged)};
 }
 
 }  // namespace
@@ -81,14 +81,22 @@ Outcome remove_member(Call& call) {
     return machine == nullptr;
   });
   if (machine == nullptr)
-    return purge_nodes(call, failure(404, "no machine has this name; see `nomad cluster members`"));
+    return purge_nodes(call, failure(404, "no machine has this name; see `nomad cluster members`"),
+                       removal_answer(true));
   if (machine->server)
     if (auto step = leave_raft(call, *machine)) return std::move(*step);
   if (call.query.flag("dry_run")) return removal_answer(false);
+  boost::json::object result{{"Removed", true}};
+  if (machine->server) {
+    result["TwoVoters"] = call.view.has_two_voters();
+    result["GossipKeyReplacement"] = trust::trust_of(call.state())->gossip_keyring.empty() ? "after-upgrade" : "now";
+  }
+  const auto purge = [removed = json_answer(result, false)](Call& later, const auto&) {
+    return purge_nodes(later, removed, removed);
+  };
   return Write{.command = state::RemoveMember{machine->key_id},
                .answer = nullptr,
-               .next = std::make_shared<const NextStep>(
-                   NextStep{[](Call& later, const auto&) { return purge_nodes(later, removal_answer(true)); }})};
+               .next = std::make_shared<const NextStep>(NextStep{purge})};
 }
 
 }  // namespace core::api::cluster

@@ -14,6 +14,9 @@ Outcome join(Call& call);
 Outcome readmit(Call& call);
 Outcome read_credentials(Call& call);
 
+// gossip_keyring.cpp: returns `wanted` unless the state holds the keys.
+Outcome change_gossip_keys(Call& call, GossipKeys wanted);
+
 // leaving.cpp
 Outcome remove_member(Call& call);
 

@@ -245,6 +245,14 @@ struct Receipt {
   std::uint64_t pieces = 0;  // how many have arrived on this connection
 };
 
+/// A server of a managed cluster asks another for the gossip keys. Its TLS key proves that it may, so this is never
+/// forwarded. Answered by GossipKeysFound.
+struct GossipKeysWanted {};
+struct GossipKeysFound {
+  std::uint64_t index = 0;          // of the state's row that has them
+  std::vector<std::string> keys{};  // in base64, the primary first
+};
+
 /// The call failed. `message` is Nomad's text, for people: "No cluster leader", "node not found", ...
 struct Failure {
   std::string message;
@@ -257,7 +265,7 @@ struct BodyKinds
     : base::Alternatives<Hello, NodeRegister, NodeHeartbeat, NodeHeard, NodeLeave, NodeAllocsWanted, NodeAllocs,
                          AllocsWanted, Allocs, AllocsUpdate, Done, ApiForward, ApiReply, Cancel, RaftPeersWanted,
                          RaftPeers, RaftCarried, Failure, ApiMore, TokenWanted, TokenFound, NewConnectionWanted,
-                         CsiClaimWanted, CsiClaimGranted, Piece, Receipt> {};
+                         CsiClaimWanted, CsiClaimGranted, Piece, Receipt, GossipKeysWanted, GossipKeysFound> {};
 using Body = base::Variant<BodyKinds, base::Copies::yes>;
 
 struct Envelope {
@@ -295,6 +303,8 @@ BOOST_DESCRIBE_STRUCT(RaftCarried, (), (from, to, message, cluster, committed_te
 BOOST_DESCRIBE_STRUCT(NewConnectionWanted, (), ())
 BOOST_DESCRIBE_STRUCT(Piece, (), (bytes, is_last))
 BOOST_DESCRIBE_STRUCT(Receipt, (), (pieces))
+BOOST_DESCRIBE_STRUCT(GossipKeysWanted, (), ())
+BOOST_DESCRIBE_STRUCT(GossipKeysFound, (), (index, keys))
 BOOST_DESCRIBE_STRUCT(Failure, (), (message, code))
 BOOST_DESCRIBE_STRUCT(Envelope, (), (call, reply, body))
 

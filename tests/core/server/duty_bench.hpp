@@ -15,6 +15,7 @@ class DutyBench final : public core::server::Leader {
  public:
   World world;
   std::uint32_t level = 3;
+  std::vector<std::string> keys_of_gossip;
   std::vector<std::pair<state::Command, core::server::Proposal>> proposed;
 
   core::Now now() const { return {instant_, world.now}; }
@@ -71,6 +72,7 @@ class DutyBench final : public core::server::Leader {
   }
   void ask_region(std::string, core::wire::rpc::ApiForward, RegionAnswer, core::server::Effects&) override {}
   core::world::ComputeToken next_computation() override { return {}; }
+  std::vector<std::string> gossip_keys() const override { return keys_of_gossip; }
   void count(const char*, std::uint64_t) override {}
 
  private:
