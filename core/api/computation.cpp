@@ -31,6 +31,7 @@ class FrozenView final : public View {
         root_key_rotation_(live.root_key_rotation()),
         is_server_(live.is_server()),
         is_leader_(live.is_leader()),
+        has_two_voters_(live.has_two_voters()),
         knows_deployments_(live.knows_deployments()) {
     if (live.state() != nullptr) state_ = *live.state();
     if (live.consul() != nullptr) consul_ = *live.consul();
@@ -38,6 +39,7 @@ class FrozenView final : public View {
 
   bool is_server() const override { return is_server_; }
   bool is_leader() const override { return is_leader_; }
+  bool has_two_voters() const override { return has_two_voters_; }
   bool knows_deployments() const override { return knows_deployments_; }
   std::string region() const override { return region_; }
   std::string node_name() const override { return node_name_; }
@@ -100,6 +102,7 @@ class FrozenView final : public View {
   Duration root_key_rotation_;
   bool is_server_;
   bool is_leader_;
+  bool has_two_voters_;
   bool knows_deployments_;
 };
 

@@ -11,6 +11,7 @@
 #include "core/describe/text.hpp"
 #include "core/model/machine_warnings.hpp"
 #include "core/server/membership/membership.hpp"
+#include "core/trust/authority.hpp"
 
 namespace core::agent {
 namespace {
@@ -169,12 +170,48 @@ class Views::View final : public api::View {
       std::map<std::string, std::string> warnings;
       for (const char* const key : model::machine_warning::all)
         if (const auto tag = member.tags().find(key); tag != member.tags().end()) warnings.insert(*tag);
+      if (has_failed) warnings.erase(model::machine_warning::ports_closed);  // it cannot withdraw that
       if (is_working && warnings.empty()) continue;
       if (const auto found = server::server_of(member); found && found->region == region() && !found->gone())
         out.push_back({found->name, has_failed ? "" : found->impairment, is_working, std::move(warnings)});
     }
     add_silent_peers(out);
+    compare_with_members(out);
     return out;
+  }
+
+  // In a managed cluster the state says who is a server. The leader soon adds one that is alive in gossip, unless its
+  // log belongs to another cluster.
+  void compare_with_members(std::vector<api::TroubledServer>& out) const {
+    const auto trusted = trust::trust_of(server_->state());
+    if (trusted == nullptr) return;
+    const raft::Configuration& peers = server_->raft()->configuration();
+    const auto in_gossip = [&](const std::string& name) {
+      const gossip::Member* const member = server_->gossip()->members().find(name);
+      return member != nullptr ? server::server_of(*member) : std::nullopt;
+    };
+    std::erase_if(out, [&](const api::TroubledServer& one) {
+      const auto seen = in_gossip(one.name);
+      return seen && !peers.contains(seen->id) &&
+             trust::server_named(server_->state(), trust::machine_name(one.name, config_.region)) == nullptr;
+    });
+    for (const std::string& key_id : trusted->servers) {
+      const auto member = server_->state().row<state::ClusterMembers>(key_id);
+      if (member == nullptr || std::ranges::count(peers.servers, member->rpc_address, &raft::Server::address) != 0)
+        continue;
+      const std::string name = member->name + '.' + config_.region;
+      const auto seen = in_gossip(name);
+      if (seen && peers.contains(seen->id)) continue;
+      if (seen && seen->alive() && !member->leaving && (seen->cluster.empty() || seen->cluster == peers.cluster))
+        continue;
+      const auto listed = std::ranges::find(out, name, &api::TroubledServer::name);
+      (listed != out.end() ? *listed : out.emplace_back(api::TroubledServer{name, "", true})).is_peer = false;
+    }
+  }
+
+  bool has_two_voters() const override {
+    const raft::Raft* const raft = server_ != nullptr ? server_->raft() : nullptr;
+    return raft != nullptr && raft->configuration().servers.size() == 2 && raft->configuration().voters() == 2;
   }
 
   // Gossip says nothing of a peer that it has never met, or whose RPC port is closed.

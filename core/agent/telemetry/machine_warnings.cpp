@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/agent/world_calls.hpp"
+#include "core/base/utf8.hpp"
 #include "core/model/machine_warnings.hpp"
 
 namespace core::agent {
@@ -12,6 +13,7 @@ namespace {
 
 constexpr Duration expiry_notice = 30 * 24h;
 constexpr int intervals_between_looks = 4;
+constexpr std::size_t max_warning_bytes = 500;
 
 // The limits double while the warning is on, so that a disk near a limit does not turn it on and off.
 std::string lack_of(const world::DiskUse& disk, bool is_warned_of) {
@@ -33,6 +35,21 @@ void MachineWarnings::on(Turn& turn, const world::Reloaded& event) {
   report(turn);
 }
 
+void MachineWarnings::on(Turn& turn, const WarningChanged& changed) {
+  raised_.erase(changed.key);
+  if (!changed.value.empty()) raised_[changed.key] = base::valid_utf8(changed.value.substr(0, max_warning_bytes));
+  report(turn);
+}
+
+// A renewal ends the warning at once.
+bool MachineWarnings::settle(Turn& turn) {
+  const auto& own = admissions_.own();
+  if (!own || std::exchange(certificate_ends_, own->expiration_time) == own->expiration_time) return false;
+  if (!reported_.contains(model::machine_warning::certificate_ends)) return false;
+  report(turn);
+  return true;
+}
+
 void MachineWarnings::wake(Turn& turn) {
   if (look_at_ > turn.now.instant) return;
   look_at_ = turn.now.instant + intervals_between_looks * config_.telemetry.problem_interval;
@@ -47,13 +64,15 @@ void MachineWarnings::wake(Turn& turn) {
 
 void MachineWarnings::report(Turn& turn) {
   namespace key = model::machine_warning;
-  std::map<std::string, std::string> found;
-  const auto add_end = [&](const char* name, WallTime end) {
-    if (end.is_set() && end - turn.now.wall <= expiry_notice)
-      found[name] = std::to_string(end.unix_ns / std::nano::den);
+  std::map<std::string, std::string> found = raised_;
+  const auto add_end = [&](const char* name, WallTime end, Duration notice) {
+    if (end.is_set() && end - turn.now.wall <= notice) found[name] = std::to_string(end.unix_ns / std::nano::den);
   };
-  add_end(key::certificate_ends, certificate_ends_);
-  add_end(key::ca_ends, ca_ends_);
+  // A managed cluster renews a certificate by the middle of its life.
+  const auto& own = admissions_.own();
+  add_end(key::certificate_ends, own ? own->expiration_time : certificate_ends_,
+          own ? own->certificate_ttl / 4 : expiry_notice);
+  add_end(key::ca_ends, ca_ends_, expiry_notice);
   if (!disk_lacks_.empty()) found[key::disk_low] = disk_lacks_;
   if (const model::UnwrappedKeys* const keys = server_ ? server_->state().unwrapped_keys() : nullptr) {
     const auto locked = std::ranges::count_if(

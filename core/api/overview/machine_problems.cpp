@@ -1,16 +1,19 @@
 #include "core/api/overview/machine_problems.hpp"
 
 #include <algorithm>
-#include <set>
+#include <map>
 #include <utility>
 
 #include <fmt/core.h>
 
+#include "core/api/overview/member_problems.hpp"
+#include "core/api/overview/warning_problems.hpp"
 #include "core/base/text.hpp"
 #include "core/describe/text.hpp"
 #include "core/model/device_use.hpp"
 #include "core/model/machine_warnings.hpp"
 #include "core/model/unresponsive.hpp"
+#include "core/trust/authority.hpp"
 
 namespace core::api {
 namespace {
@@ -47,49 +50,24 @@ Problem expiry_problem(const std::string& machine, bool is_ca, WallTime end, Wal
     out.title = is_over ? "Certificate has expired" : "Certificate expires soon";
     out.cause = fmt::format("The TLS certificate of \"{}\" {}. New connections fail after that.", machine, when);
     out.facts.advice = "Replace the certificate, and reload the agent.";
+    out.root_key = fmt::format("{}\n{}", warning::certificate_ends, machine);
   }
   return out;
 }
 
-Problem warning_problem(const std::string& machine, std::string_view key, const std::string& value, WallTime now) {
-  Problem out;
-  if (key == warning::disk_low)
-    out = {.kind = "disk-low",
-           .title = "Disk is almost full",
-           .is_critical = false,
-           .cause = fmt::format("The data disk of \"{}\" is running out of {}.", machine, value),
-           .facts = {.advice = "Delete files or enlarge the disk. The machine takes no new work once it is full."}};
-  else if (key == warning::dns_down)
-    out = {.kind = "dns-down",
-           .title = "DNS server is not listening",
-           .cause = fmt::format("The DNS server of \"{}\" cannot start, so its tasks may not resolve names: {}.",
-                                machine, value),
-           .facts = {.advice = "If the port is in use, `ss -lntup` on that machine shows by which program. Stop it, or "
-                               "change client.dns.address. The agent tries again every two seconds."}};
-  else if (key == warning::file_outdated)
-    out = {.kind = "files-outdated",
-           .title = "Tasks run with outdated files",
-           .cause = fmt::format("Node \"{}\" cannot write the templates or tokens of running tasks, or restart them to "
-                                "apply a change. They keep running as they are. Allocations: {}.",
-                                machine, value),
-           .facts = {.advice = "`nomad alloc status` shows the file and the error. The node keeps trying, and applies "
-                               "the change_mode once it can write."}};
-  else if (key == warning::keys_locked)
-    out = {.kind = "keys-locked",
-           .title = "Root keys are locked",
-           .cause = fmt::format(
-               "Server \"{}\" cannot decrypt {} of the root keys, which variables and workload identities need.",
-               machine, value),
-           .facts = {.advice = "That server's log has the error of its keyring provider."}};
-  else if (key == warning::backup_overdue)
-    out = {.kind = "backup-overdue",
-           .title = "Backup is overdue",
-           .is_critical = false,
-           .cause = fmt::format("The scheduled backup of server \"{}\" is overdue: {}.", machine, value)};
-  else
-    out = expiry_problem(machine, key == warning::ca_ends, time_in_warning(value), now);
-  if (out.root_key.empty()) out.root_key = fmt::format("{}\n{}", key, machine);
-  return out;
+// Returns nullopt for a key of a later release.
+std::optional<Problem> reported_problem(const Call& call, const std::string& machine, std::string_view key,
+                                        const std::string& value) {
+  if (key == warning::certificate_ends || key == warning::ca_ends) {
+    Problem out = expiry_problem(machine, key == warning::ca_ends, time_in_warning(value), call.now.wall);
+    if (key == warning::certificate_ends && trust::trust_of(call.state()) != nullptr)
+      out.facts.advice =
+          "Its renewal has failed. Check that machine's clock, and its log for errors about the certificate.";
+    return out;
+  }
+  for (const WarningKind& kind : warning_kinds())
+    if (key == kind.key) return warning_problem(machine, kind, value);
+  return std::nullopt;
 }
 
 void add_plugin_problems(const model::Node& node, std::vector<Problem>& out) {
@@ -187,15 +165,21 @@ Problem server_problem(const TroubledServer& server) {
 
 std::vector<Problem> machine_problems(const Call& call) {
   std::vector<Problem> out;
-  std::set<std::pair<std::string, std::string>> of_servers;  // a machine that is also a client reports twice
+  // A machine that is also a client reports twice. The values are indexes into `out`.
+  std::map<std::pair<std::string, std::string>, std::size_t> of_servers;
   for (const TroubledServer& server : call.view.troubled_servers()) {
     std::string name = server.name;
     if (const std::string region = "." + call.view.region(); name.ends_with(region))
       name.resize(name.size() - region.size());
     if (!server.is_working) out.emplace_back(server_problem(server)).server = name;
+    if (!server.is_working && server.impairment.empty())
+      if (std::string advice = advice_for_lost_member(call.state(), name); !advice.empty())
+        out.back().facts.advice = std::move(advice);
     for (const auto& [key, value] : server.warnings) {
-      out.emplace_back(warning_problem(name, key, value, call.now.wall)).server = name;
-      of_servers.emplace(name, key);
+      auto problem = reported_problem(call, name, key, value);
+      if (!problem) continue;
+      of_servers[{name, key}] = out.size();
+      out.emplace_back(std::move(*problem)).server = name;
     }
   }
   if (call.state().scheduler_config().pause_eval_broker)
@@ -210,19 +194,30 @@ std::vector<Problem> machine_problems(const Call& call) {
     if (!node->impairment.empty()) {
       if (model::presence_of(*node) == model::Presence::agent_stopped) explain_by_stop(node->name, out);
       out.push_back(impaired_node_problem(*node));
+      if (const auto stop = model::announced_stop(*node);
+          stop && stop->grace > Duration{} && trust::trust_of(call.state()))
+        out.back().facts.advice =
+            fmt::format("Start the agent. If its machine is gone, run `nomad cluster leave {}`.", node->name);
     }
-    for (const char* const key :
-         {warning::certificate_ends, warning::ca_ends, warning::disk_low, warning::dns_down, warning::file_outdated}) {
-      const std::string value = warning_of(*node, key);
-      if (value.empty() || of_servers.contains({node->name, key})) continue;
-      if (std::string_view(key) == warning::disk_low && !node->impairment.empty()) continue;  // one cause
-      Problem& problem = out.emplace_back(warning_problem(node->name, key, value, call.now.wall));
-      problem.node_id = node->id;
-      problem.node_name = node->name;
+    for (const auto& [name, value] : node->attributes) {
+      if (!name.starts_with(warning::attribute_prefix)) continue;
+      const std::string key(name.substr(warning::attribute_prefix.size()));
+      if (value.empty()) continue;
+      if (key == warning::disk_low && !node->impairment.empty()) continue;  // one cause
+      auto problem = reported_problem(call, node->name, key, std::string(value));
+      if (!problem) continue;
+      if (const auto same = of_servers.find({node->name, key}); same != of_servers.end()) {
+        out[same->second].cause = std::move(problem->cause);  // gossip may have shortened the value
+        continue;
+      }
+      problem->node_id = node->id;
+      problem->node_name = node->name;
+      out.push_back(std::move(*problem));
     }
     if (node->ready()) add_plugin_problems(*node, out);
     return spend_on_row(call.budget);
   });
+  add_member_problems(call, out);
   return out;
 }
 

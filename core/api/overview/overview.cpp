@@ -89,7 +89,8 @@ Answer overview_answer(const Call& call) {
     });
     for (const Outage& outage : cluster.outages()) {
       causes.add(outage, names_namespace);
-      for (const model::Node* node : outage.nodes) problems.emplace_back(node_problem(*node)).root_key = outage.key;
+      for (const model::Node* node : outage.nodes)
+        problems.emplace_back(node_problem(call.state(), *node)).root_key = outage.key;
     }
   }
   const auto counts = [](const std::map<std::string_view, std::int64_t>& all) {

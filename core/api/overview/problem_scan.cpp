@@ -50,10 +50,13 @@ void scan_all(const Call& call, ProblemScan& out) {
   ClusterFacts cluster(call);
   std::vector<Problem> of_machines = machine_problems(call);
   for (const Outage& outage : cluster.outages())
-    for (const model::Node* node : outage.nodes) of_machines.emplace_back(node_problem(*node)).root_key = outage.key;
+    for (const model::Node* node : outage.nodes)
+      of_machines.emplace_back(node_problem(call.state(), *node)).root_key = outage.key;
   for (const Problem& problem : of_machines)
     out.problems
-        .emplace_back(announcement_of(problem, fmt::format("{} {}{}", problem.kind, problem.server, problem.node_id)))
+        .emplace_back(
+            announcement_of(problem, fmt::format("{} {}{}", problem.kind, problem.server,
+                                                 problem.node_id.empty() ? problem.node_name : problem.node_id)))
         .machine = problem.server + problem.node_name;
   call.state().scan_jobs("*", "", [&](const model::Job& job, const state::Ref<model::Job>& /*owner*/) {
     if (is_listed_itself(call, job) && !has_completed_cleanly(call, job))

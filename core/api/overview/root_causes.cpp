@@ -11,6 +11,7 @@
 #include <boost/json/object.hpp>
 
 #include "core/api/overview/machine_problems.hpp"
+#include "core/api/overview/member_problems.hpp"
 
 namespace core::api {
 namespace {
@@ -72,6 +73,12 @@ Problem node_problem(const model::Node& node) {
       .time = node.status_updated_at * 1'000'000'000,
       .node_id = node.id,
       .node_name = node.name};
+}
+
+Problem node_problem(const state::State& state, const model::Node& node) {
+  Problem out = node_problem(node);
+  out.facts.advice = advice_for_lost_member(state, node.name);
+  return out;
 }
 
 RootCauses::Cause& RootCauses::cause_with(const std::string& key) {
@@ -163,6 +170,15 @@ boost::json::array RootCauses::json(const Call& call) const {
   for (const Cause* cause : order) {
     if (!is_whole && out.size() == max_causes_shown) break;
     out.push_back(json_of(*cause, is_whole ? std::numeric_limits<std::size_t>::max() : max_members_shown));
+    if (const Outage* const outage = cause->outage) {
+      const bool is_one = outage->nodes.size() == 1;
+      std::string advice = advice_for_lost_member(call.state(), is_one ? outage->nodes.front()->name : "NAME");
+      if (!advice.empty())
+        out.back().as_object()["Advice"] =
+            is_one ? std::move(advice)
+                   : "Check what they have in common: their power, or their way to the servers' RPC port (TCP 4647 by "
+                     "default). Remove each one that is gone for good with `nomad cluster leave NAME`.";
+    }
     if (!spend_on_json(call.budget, out.back(), true)) break;
   }
   return out;

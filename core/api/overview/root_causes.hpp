@@ -16,6 +16,8 @@ namespace core::api {
 
 /// Returns the problem of one node for which is_missed() holds.
 Problem node_problem(const model::Node& node);
+/// The same, with the advice that fits the cluster.
+Problem node_problem(const state::State& state, const model::Node& node);
 
 class RootCauses {
  public:

@@ -3,7 +3,19 @@
 #include <algorithm>
 #include <utility>
 
+#include <fmt/format.h>
+
+#include "core/trust/authority.hpp"
+
 namespace core::server {
+namespace {
+
+std::string wait_for_removal(const state::State& state) {
+  return fmt::format("waiting up to a minute for a dead server to be removed (`nomad {} NAME` removes it immediately)",
+                     trust::trust_of(state) != nullptr ? "cluster leave" : "server force-leave");
+}
+
+}  // namespace
 
 void Leave::on(Turn& turn, const LeaveRequested&) {
   if (step_ != Step::none) return;
@@ -11,9 +23,7 @@ void Leave::on(Turn& turn, const LeaveRequested&) {
   gives_up_at_ = turn.now.instant + quorum_timeout;
   enter(Step::waiting_for_quorum, gives_up_at_);
   if (!others_can_decide(turn.now))
-    turn.log(world::LogLevel::warn, "nomad",
-             "leaving now would break quorum: waiting up to a minute for a dead server to be removed (`nomad server "
-             "force-leave NAME` removes it immediately)",
+    turn.log(world::LogLevel::warn, "nomad", "leaving now would break quorum: " + wait_for_removal(replica_->state()),
              {{"silent", silent_voters(turn.now)}});
   advance(turn);
 }
@@ -82,10 +92,8 @@ void Leave::advance(Turn& turn) {
   // waiting.
   if (awaits_removal && !leads && replica_.raft().leader() && gives_up_at_ > turn.now.instant) {
     if (!std::exchange(has_logged_wait_, true))
-      turn.log(
-          world::LogLevel::warn, "nomad",
-          "the leader cannot remove this server yet: waiting up to a minute for a dead server to be removed (`nomad "
-          "server force-leave NAME` removes it immediately)");
+      turn.log(world::LogLevel::warn, "nomad",
+               "the leader cannot remove this server yet: " + wait_for_removal(replica_->state()));
     step_ends_ = std::min(turn.now.instant + 1s, gives_up_at_);
     return;
   }

@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <charconv>
 
+#include <fmt/format.h>
 #include <boost/json/parse.hpp>
 
+#include "core/base/utf8.hpp"
 #include "core/describe/json.hpp"
+#include "core/model/machine_warnings.hpp"
 #include "core/server/consensus/entries.hpp"
 #include "core/server/world_effects.hpp"
 #include "core/wire/serf/keyring.hpp"
@@ -42,7 +45,14 @@ std::map<std::string, std::string> tags_of(const Config& config, const std::stri
 }
 
 std::map<std::string, std::string> with_cluster(std::map<std::string, std::string> tags, const std::string& cluster) {
+  constexpr std::size_t longest_warning = 160;
+  constexpr std::size_t shortest_warning = 12;  // which holds a time
   if (!cluster.empty()) tags["cluster"] = cluster;
+  // All tags share 512 bytes, so the warnings are shortened until they fit.
+  for (std::size_t limit = longest_warning; limit >= shortest_warning && !gossip::Gossip::tags_fit(tags); limit -= 4)
+    for (const char* const key : model::machine_warning::all)
+      if (const auto tag = tags.find(key); tag != tags.end() && tag->second.size() > limit)
+        tag->second = base::valid_utf8(tag->second.substr(0, limit - 3)) + "...";
   return tags;
 }
 

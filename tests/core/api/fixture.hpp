@@ -85,6 +85,8 @@ class TestView : public View {
   }
   std::vector<RaftPeer> peers{{"id-1", "node-1.global", "127.0.0.1:4647", true, true}};
   std::vector<RaftPeer> raft_peers() const override { return peers; }
+  std::vector<TroubledServer> troubled;
+  std::vector<TroubledServer> troubled_servers() const override { return troubled; }
   std::uint64_t raft_configuration_index() const override { return 1; }
   model::AutopilotConfig autopilot_config() const override {
     return held.autopilot() != nullptr ? *held.autopilot() : model::AutopilotConfig{};
