@@ -117,7 +117,8 @@ void Raft::election_timer_fired(Step& step) {
     return start_election(step, false);
   if (role() == Role::follower)
     note(
-        step, NoteLevel::warn, "heartbeat timeout reached, starting election",
+        step, configuration().voters() == 1 ? NoteLevel::info : NoteLevel::warn,
+        "heartbeat timeout reached, starting election",
         {{"last-leader-addr", leader_ && configuration().find(*leader_) ? configuration().find(*leader_)->address : ""},
          {"last-leader-id", leader_.value_or("")}});
   else

@@ -98,6 +98,14 @@ world::StreamSecured Admissions::judge(const world::StreamSecured& event) {
   return out;
 }
 
+bool Admissions::is_revoked_on(world::StreamId stream) const {
+  if (!own_) return false;
+  const std::string key_id = key_id_on(stream);
+  const auto stored = server_ ? trust::trust_of(server_->state()) : nullptr;
+  return std::ranges::count(own_->revoked, key_id) != 0 ||
+         (stored != nullptr && std::ranges::count(stored->revoked, key_id, &model::RevokedKey::key_id) != 0);
+}
+
 std::vector<world::StreamSecured> Admissions::review() {
   std::vector<world::StreamSecured> out;
   if (!own_) return out;

@@ -37,6 +37,7 @@ class Admissions {
   std::string key_id_on(world::StreamId stream) const {
     return peers_.contains(stream) ? peers_.at(stream).peer.key_id : "";
   }
+  bool is_revoked_on(world::StreamId stream) const;
   void forget(world::StreamId stream) { peers_.erase(stream); }
   /// Returns the verdicts on peers that were admitted and no longer are.
   std::vector<world::StreamSecured> review();

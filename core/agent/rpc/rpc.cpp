@@ -86,14 +86,21 @@ void Rpc::on(Turn& turn, const world::StreamConnected& event) { at(turn).connect
 
 void Rpc::on(Turn& turn, const world::StreamSecured& event) {
   if (!transport_.is_open(event.stream)) return;
-  transport_.secured(turn.now, admissions_ != nullptr ? admissions_->judge(event) : event, outputs_.back_end(),
-                     turn.out);
+  pass_verdict(turn, admissions_ != nullptr ? admissions_->judge(event) : event);
+}
+
+// A machine keeps calling after `cluster leave` until it is reset, which is no fault of the cluster.
+void Rpc::pass_verdict(Turn& turn, const world::StreamSecured& verdict) {
+  const std::size_t from = turn.out.size();
+  transport_.secured(turn.now, verdict, outputs_.back_end(), turn.out);
+  if (verdict.problem.empty() || admissions_ == nullptr || !admissions_->is_revoked_on(verdict.stream)) return;
+  for (std::size_t at = from; at < turn.out.size(); ++at)
+    if (auto* const line = base::get_if<world::Logged>(&turn.out[at])) line->level = world::LogLevel::info;
 }
 
 bool Rpc::settle(Turn& turn) {
   if (admissions_ == nullptr || !admissions_->own()) return false;
-  for (const world::StreamSecured& refusal : admissions_->review())
-    transport_.secured(turn.now, refusal, outputs_.back_end(), turn.out);
+  for (const world::StreamSecured& refusal : admissions_->review()) pass_verdict(turn, refusal);
   return has_output();
 }
 

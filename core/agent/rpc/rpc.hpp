@@ -90,6 +90,7 @@ class Rpc {
     transport_.advance(turn.now);
     return transport_;
   }
+  void pass_verdict(Turn& turn, const world::StreamSecured& verdict);
   void enter(Turn& turn, wire::rpc::CallId call, std::string what, const Question& question, Then then);
 
   Calls& table_;

@@ -63,8 +63,10 @@ std::optional<DnsReads::Result> DnsReads::result_of(Turn& turn, const wire::rpc:
     const auto* const failure = base::get_if<wire::rpc::Failure>(&body);
     const std::string error =
         failure != nullptr ? failure->message : fmt::format("HTTP status {}", reply != nullptr ? reply->status : 0);
-    turn.log(world::LogLevel::warn, "failed to read services, answering from the last known state", {{"error", error}},
-             "client.dns");
+    // Each restart of a server breaks a blocking query. Heartbeat reports servers that stay out of reach.
+    const bool is_minor = reply == nullptr || code_of(*reply) != wire::rpc::FailureCode::unspecified;
+    turn.log(is_minor ? world::LogLevel::info : world::LogLevel::warn,
+             "failed to read services, answering from the last known state", {{"error", error}}, "client.dns");
   }
   return std::nullopt;
 }

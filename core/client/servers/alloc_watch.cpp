@@ -168,12 +168,15 @@ void AllocWatch::failed(Turn& turn, const CallFailure& failure) {
   // Lists arrive but allocations do not, as on a path that drops large packets. Heartbeats would keep attracting work,
   // so they pause until a registration, which is large too, has got through.
   if (pulling_ && failure.code == unavailable && ++lost_pulls_ % 2 == 0) registration_.lost(turn.now.instant);
+  // The query for the list is always open, so each restart of a server breaks it. Heartbeat reports lasting trouble.
+  const bool is_minor = !pulling_ && (failure.code == unavailable || failure.code == not_sent);
   pulling_.reset();
   if (failure.code == wrong_secret || failure.code == node_not_found) {
     turn.log(world::LogLevel::debug, "re-registering node to refresh its secret", {{"error", failure.message}});
     return registration_.lost(turn.now.instant + link_.backoff(turn, missing_retry));
   }
-  turn.log(world::LogLevel::error, "error querying node allocations", {{"error", failure.message}});
+  turn.log(is_minor ? world::LogLevel::info : world::LogLevel::error, "error querying node allocations",
+           {{"error", failure.message}});
   if (failure.code == too_large) batch_ = std::max<std::size_t>(1, batch_ / 2);
   watch_at_ = turn.now.instant + link_.retry_delay(turn, failure, pull_retry);
 }
