@@ -302,6 +302,7 @@ void Disk::lose_power(Stream& chance) {
 }
 
 void Disk::wipe() {
+  labels.clear();
   folders_.clear();
   unsynced_folders_.clear();
   files_.clear();
@@ -312,6 +313,7 @@ void Disk::wipe() {
 
 void Disk::copy(const Disk& other) {
   wipe();
+  labels = other.labels;
   folders_ = other.folders_;
   names_ = other.names_;
   last_inode_ = other.last_inode_;

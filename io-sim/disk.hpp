@@ -92,6 +92,9 @@ class Disk {
   /// when there is none.
   bool rot(Stream& chance);
 
+  /// What the disk holds outside the data directory, such as the machine ID. copy() and wipe() include it.
+  std::map<std::string, std::string> labels;
+
   DiskFaults& faults() { return faults_; }
   const DiskFaults& faults() const { return faults_; }
   /// From now on every Sync and write fails with this text; empty: works again.

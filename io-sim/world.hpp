@@ -84,7 +84,8 @@ class World {
   World(std::uint64_t seed, Timings timings);
   ~World();
 
-  /// A node that is switched off. `address` is its only one; `factory` makes its agent at each start.
+  /// A node that is switched off. `address` is its only one; `factory` makes its agent at each start, or
+  /// returns null if the agent refuses to start.
   NodeId add_node(std::string name, const std::string& ip, Machinery machinery, MachineFactory factory);
   std::size_t node_count() const { return nodes_.size(); }
 

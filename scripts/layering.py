@@ -82,10 +82,11 @@ SIMULATOR = {
     "drive/generated": "",
     "drive/api": "drive/generated rules/api",
     "drive/expect": "rules/judging.hpp scenario worlds/cluster",
-    "drive/faults": "drive/expect report/story.hpp rules rules/raft scenario worlds/cluster",
+    "drive/managed": "report/story.hpp rules rules/coverage worlds/cluster",
+    "drive/faults": "drive/expect drive/managed report/story.hpp rules rules/raft scenario worlds/cluster",
     "drive/visitors": "rules rules/coverage rules/visitors scenario worlds/cluster",
-    "drive/workload": "drive/api drive/faults drive/generated report/story.hpp rules rules/api rules/coverage rules/watch "
-                      "rules/raft/trust.hpp scenario worlds/cluster",
+    "drive/workload": "drive/api drive/faults drive/generated drive/managed report/story.hpp rules rules/api rules/coverage "
+                      "rules/watch rules/raft/trust.hpp scenario worlds/cluster",
     "property": "rules/gossip rules/raft/safety",
     "property/examples": "property",
     "worlds": "rules/violation.hpp",

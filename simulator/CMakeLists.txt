@@ -50,7 +50,7 @@ simulator_library(simulator_try tools/try)
 target_link_libraries(simulator_try PUBLIC agent_cli simulator PRIVATE core_drivers core_jobspec core_template PkgConfig::re2)
 
 simulator_library(simulator worlds worlds/api worlds/cluster worlds/gossip worlds/raft
-  drive/expect drive/faults drive/visitors drive/workload
+  drive/expect drive/faults drive/managed drive/visitors drive/workload
   rules rules/cluster rules/coverage rules/gossip rules/raft rules/tasks rules/visitors rules/watch
   report run search tools/commands tools/debug tools/records)
 file(GLOB released_headers CONFIGURE_DEPENDS package/released/*.hpp)

@@ -76,7 +76,8 @@ std::string plain_words(std::uint8_t kind) {
                                           "receives log lines of a plugin",
                                           "receives a response from a plugin",
                                           "has prepared the task of an external driver",
-                                          "has cleaned up after the task of an external driver"};
+                                          "has cleaned up after the task of an external driver",
+                                          "sees its addresses change"};
   static_assert(std::size(words) == world::EventKinds::count);
   return words[kind];
 }

@@ -69,6 +69,8 @@ class ClusterEventReader {
 
   /// Returns the events that a command produces. Call it once for each committed command, in its region's log order.
   std::vector<ClusterEvent> read(const checkers::Commit& commit);
+  /// A generation of a managed cluster begins with this state.
+  void begin_generation(const core::state::State& state) { regions_.front().state = state; }
   /// The region's state after the last command read.
   const core::state::State& state(std::size_t region) const { return regions_[region].state; }
 

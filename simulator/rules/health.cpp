@@ -20,7 +20,7 @@ void Health::look(const Cluster& cluster) {
   constexpr core::Duration prompt_write = std::chrono::milliseconds(100);
   const bool all_open = world.network().cuts() == 0;
   for (NodeId from = 0; from < servers_; ++from) {
-    runs_[from] = world.is_up(from) && !world.is_paused(from);
+    runs_[from] = cluster.server(from) != nullptr && !world.is_paused(from);
     note(well_[from], runs_[from] && world.lag(from) <= well_lag);
     // When nobody runs, nobody looks.
     if (runs_[from] && well_[from] != TrueTime::never()) well_[from] = std::max(well_[from], world.runs_since(from));

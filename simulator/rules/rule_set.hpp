@@ -19,6 +19,11 @@ class RuleSet {
     rules_.push_back(std::move(rule));
   }
 
+  /// The rules of this name hear nothing more. Not for use within visit().
+  void retire(std::string_view name) {
+    for (auto& list : subscribers_) std::erase_if(list, [&](const Subscriber& one) { return one.name == name; });
+  }
+
   /// Calls `call(name, rule)` for the hook's subscribers, in the order of add(). `call` may visit other hooks.
   template <class Call>
   void visit(Hook hook, const Call& call) {

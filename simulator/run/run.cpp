@@ -114,10 +114,12 @@ class Run {
       expectations_.set_visits(visitors_->visits());
     }
     if (scenario_.api) api_users_.emplace(cluster_, *scenario_.api, faults_, story_, choices_);
-    if (scenario_.cluster.managed)
-      enrolments_.emplace(cluster_, *scenario_.cluster.managed, operator_, faults_, choices_);
+    if (scenario_.cluster.managed) {
+      life_.emplace(cluster_, *scenario_.cluster.managed, faults_, story_, choices_);
+      enrolments_.emplace(cluster_, *life_, operator_, choices_);
+    }
     director_.emplace(Stage{cluster_, operator_, story_, scenario_, happenings_, expectations_, watch_.health(),
-                            faults_, choices_, options.only});
+                            faults_, choices_, options.only, life_ ? &*life_ : nullptr});
     if (!scenario_.workload) return;
     const bool in_all_regions = std::ranges::count(scenario_.workload->with, "regions") > 0;
     for (std::size_t region = 0; region < (in_all_regions ? cluster_.regions().size() : 1); ++region)
@@ -188,6 +190,7 @@ class Run {
       world_.watch(&narrator_.emplace(cluster_, story_));
     }
     watch_.on_command = [this](const checkers::Commit& commit) { committed(commit); };
+    if (cluster_events_) watch_.on_generation = [this](const auto& state) { cluster_events_->begin_generation(state); };
     world_.watch(&watch_);
     world_.watch(&happenings_);
     world_.watch(&expectations_);
@@ -208,6 +211,7 @@ class Run {
 
   coverage::Coverage coverage_so_far() const {
     coverage::Coverage out = watch_.coverage();
+    if (life_) out.add(life_->coverage());
     if (api_users_) out.add(api_users_->coverage());
     if (registers_) out.add(registers_->coverage());
     if (visitors_) out.add(visitors_->coverage());
@@ -275,6 +279,7 @@ class Run {
     if (registers_ && registers_->fallen()) return {"LIN", &*registers_->fallen()};
     if (uptime_ && uptime_->failure()) return {"UPTIME", &*uptime_->failure()};
     if (visitors_ && visitors_->failure()) return {"VISITOR", &*visitors_->failure()};
+    if (life_ && life_->violation()) return {life_->violation()->invariant.c_str(), &life_->violation()->what};
     if (enrolments_ && enrolments_->failure()) return {"MEMBERS", &*enrolments_->failure()};
     if (expectations_.fallen()) return {"EXPECT", &*expectations_.fallen()};
     if (director_->failed_command()) return {"COMMAND", &*director_->failed_command()};
@@ -345,6 +350,7 @@ class Run {
     if (api_users_) api_users_->end();
     if (registers_) registers_->end();
     if (uptime_) uptime_->end();
+    if (life_) life_->end();
     if (enrolments_) enrolments_->end();
     std::vector<bool> written(cluster_.regions().size());
     for (std::size_t region = 0; region < written.size(); ++region) write_something(region, written);
@@ -414,6 +420,7 @@ class Run {
 
   std::vector<checkers::Violation> not_yet_well(const std::vector<bool>& written) {
     std::vector<checkers::Violation> out = watch_.at_end(written);
+    if (life_) life_->at_end(out);
     if (enrolments_) enrolments_->at_end(out);
     if (api_users_ && !api_users_->is_finished())
       out.push_back({"HEAL", world_.now(), "the final reads of the API users have not been answered"});
@@ -453,6 +460,7 @@ class Run {
   DnsQueries dns_queries_{cluster_, choices_};
   std::optional<Director> director_;
   std::optional<ApiWorkload> api_users_;
+  std::optional<ManagedLife> life_;
   std::optional<Enrolments> enrolments_;
   std::optional<Registers> registers_;
   std::optional<Uptime> uptime_;

@@ -54,6 +54,8 @@ class Contradictions {
     for (const Entry* entry : order) look_at(*entry);
     check_undoing();
     check_liveness();
+    for (const Entry& entry : scenario_.timeline) check_managed(entry.place, entry.action);
+    for (const Nemesis& nemesis : scenario_.nemeses) check_managed(nemesis.place, nemesis.action);
     check_expectations();
   }
 
@@ -77,6 +79,12 @@ class Contradictions {
         return reading_.fail(place, fmt::format("{} on both sides", selector.name),
                              "each node on only one side of the partition");
       }
+  }
+
+  void check_managed(const Place& place, const Action& action) {
+    if (is_one_of<ClusterLeave, ClusterRecover, ClusterRestore>(action) && !scenario_.cluster.managed)
+      reading_.fail(place, fmt::format("{} in a cluster that is not managed", action_word(action)),
+                    "\"managed\" in \"cluster\"");
   }
 
   void look_at(const Entry& entry) {
@@ -139,7 +147,8 @@ class Contradictions {
   void check_liveness() {
     if (!scenario_.liveness) return;
     const auto fits = [](const Action& action) {
-      return !is_one_of<Leave, ForceLeave, Join, Replace, Reformat, DiskCorrupt, Clone, RemoveData, Backup>(action);
+      return !is_one_of<Leave, ForceLeave, Join, Replace, Reformat, DiskCorrupt, Clone, RemoveData, Backup,
+                        ClusterLeave, ClusterRecover, ClusterRestore>(action);
     };
     const auto refuse = [&](const Place& place, const Action& action) {
       reading_.fail(place,

@@ -78,8 +78,8 @@ void describe(Keys<ClusterPlan>& keys) {
            "separate (default); combined: each server's agent is also one of the first clients, and has both names; "
            "single: only the first server and client exist, as one agent")
       .key("managed", &ClusterPlan::managed,
-           "one region as `nomad cluster init` makes it, with certificates that live this long; machines keep joining "
-           "and leaving, and the CA is replaced")
+           "one region that `nomad cluster init` and `join` make, with certificates that live this long; machines keep "
+           "joining and leaving, the CA is replaced, and an operator repairs what cannot return by itself")
       .key("tls", &ClusterPlan::tls, "agents use TLS for RPC, and verify each other's roles")
       .key("acls", &ClusterPlan::acls, "enables and bootstraps ACLs; operators use the management token")
       .key("spares", &ClusterPlan::spares,

@@ -76,7 +76,10 @@ constexpr std::array<std::string_view, std::variant_size_v<Action>> action_words
                                                                                  "no_descriptors",
                                                                                  "forget_connections",
                                                                                  "new_address",
-                                                                                 "stop_agent"};
+                                                                                 "stop_agent",
+                                                                                 "cluster_leave",
+                                                                                 "cluster_recover",
+                                                                                 "cluster_restore"};
 static_assert(!action_words.back().empty());
 
 constexpr Duration least_interval{1'000'000};  // of "every": a run of what comes more often has no end
@@ -104,7 +107,8 @@ constexpr bool lasts =
     std::same_as<T, Reboot> || std::same_as<T, EngineRestart> || std::same_as<T, EngineHang> ||
     std::same_as<T, FailChecks> || std::same_as<T, ServiceTrouble> || std::same_as<T, PluginFault> ||
     std::same_as<T, DeviceFault> || std::same_as<T, DiskReadOnly> || std::same_as<T, DiskHang> ||
-    std::same_as<T, NoDescriptors> || std::same_as<T, StopAgent>;
+    std::same_as<T, NoDescriptors> || std::same_as<T, StopAgent> || std::same_as<T, ClusterLeave> ||
+    std::same_as<T, ClusterRestore>;
 
 void check_for(const Action& action, const std::optional<Span>& span, const yaml::Value& value, Reading& reading) {
   const bool fits = core::base::visit([]<class T>(const T&) { return lasts<T>; }, action);

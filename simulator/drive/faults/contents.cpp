@@ -14,7 +14,7 @@ namespace json = boost::json;
 constexpr const char* bootstrap_path = "/v1/acl/bootstrap";
 
 void Director::begin_contents() {
-  if (scenario_.cluster.acls && !scenario_.api)
+  if (scenario_.cluster.acls && !scenario_.api && !scenario_.cluster.managed)
     contents_.push_back({0, bootstrap_path,
                          json::serialize(json::object{{"BootstrapSecret", cluster_.operator_token()}}),
                          scenario_.file + ": the agent refused to bootstrap ACLs"});

@@ -18,6 +18,7 @@ Director::Director(const Stage& stage)
       choices_(stage.choices),
       rng_(stage.choices.stream("timeline")),
       only_(stage.only),
+      managed_(stage.managed),
       command_line_(stage.cluster.world(), stage.scenario.files, stage.cluster.operator_token()),
       strikes_(stage.scenario.nemeses.size()),
       occurrences_(stage.scenario.timeline.size()) {
@@ -118,7 +119,9 @@ bool ends_at_once(const Action& action) {
          core::base::holds_alternative<Clone>(action) || core::base::holds_alternative<Replace>(action) ||
          core::base::holds_alternative<Reboot>(action) || core::base::holds_alternative<EngineRestart>(action) ||
          core::base::holds_alternative<OutOfMemory>(action) || core::base::holds_alternative<StopAgent>(action) ||
-         core::base::holds_alternative<ForgetConnections>(action) || core::base::holds_alternative<NewAddress>(action);
+         core::base::holds_alternative<ForgetConnections>(action) ||
+         core::base::holds_alternative<NewAddress>(action) || core::base::holds_alternative<ClusterLeave>(action) ||
+         core::base::holds_alternative<ClusterRecover>(action) || core::base::holds_alternative<ClusterRestore>(action);
 }
 
 }  // namespace

@@ -4,11 +4,22 @@
 #include <fmt/format.h>
 
 #include "simulator/drive/faults/director.hpp"
+#include "simulator/worlds/cluster/managed_machines.hpp"
 
 namespace simulator {
 namespace {
 
 constexpr double every_other = 0.5;
+
+// By way of a copy, so that whoever follows the log on this disk hears that it is gone.
+void remove_server_folder(io_sim::World& world, NodeId node) {
+  world.kill(node);
+  io_sim::Disk rest;
+  rest.copy(world.disk(node));
+  rest.carry_out({core::world::Remove{"server"}});
+  world.disk(node).copy(rest);
+  world.damage().damaged(node);
+}
 
 }  // namespace
 
@@ -132,10 +143,12 @@ void Director::act(const Doing& doing, const Reformat& reformat) {
 void Director::act(const Doing& doing, const RemoveData& removal) {
   const std::vector<NodeId> who = those_that_may_forget(removal.who);
   if (who.empty()) return;
-  tell(fmt::format("{} {} killed, and the data directory is deleted", names(who), who.size() == 1 ? "is" : "are"));
-  for (const NodeId node : who) cluster_.world().remove_data(node);
-  if (!doing.lasts) return start(who, "with no data directory");
-  undo(doing, [this, who] { start(who, "with no data directory"); });
+  const char* const what = removal.server_only ? "server's folder" : "data directory";
+  tell(fmt::format("{} {} killed, and the {} is deleted", names(who), who.size() == 1 ? "is" : "are", what));
+  for (const NodeId node : who)
+    removal.server_only ? remove_server_folder(cluster_.world(), node) : cluster_.world().remove_data(node);
+  const auto restart = [this, who, how = fmt::format("with no {}", what)] { start(who, how.c_str()); };
+  doing.lasts ? undo(doing, restart) : restart();
 }
 
 void Director::act(const Doing& doing, const Backup& backup) {
@@ -144,11 +157,15 @@ void Director::act(const Doing& doing, const Backup& backup) {
     tell(fmt::format("the disk of {} is copied", cluster_.name(node)));
     const auto copy = std::make_shared<io_sim::Disk>();
     copy->copy(cluster_.world().disk(node));
-    undo(doing, [this, node, copy] {
+    copy->labels[put_back_label] = "";
+    undo(doing, [this, node, copy, moves = backup.moves] {
       if (!cluster_.world().damage().may_damage(node)) return;
       tell(fmt::format("{} is powered off, and its disk is restored from the older copy", cluster_.name(node)));
       cluster_.world().reformat(node);
       cluster_.world().disk(node).copy(*copy);
+      if (!moves) return;
+      cluster_.give_new_address(node);
+      start({node}, ("at the new address " + cluster_.plan(node).ip).c_str());
     });
   }
 }
@@ -194,6 +211,7 @@ void Director::act(const Doing& doing, const VaultTrouble& trouble) {
 }
 
 void Director::act(const Doing&, const Clone& clone) {
+  if (managed_ != nullptr) return clone_member(clone);
   std::vector<NodeId> from = choose(clone.who, {}, false);
   const std::vector<NodeId> onto = choose(clone.onto, {}, true);
   if (from.empty() && !onto.empty()) from = choose(clone.who, {onto.front()}, true);

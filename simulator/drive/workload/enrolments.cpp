@@ -17,55 +17,15 @@ namespace simulator {
 using namespace std::chrono_literals;
 using core::trust::Credentials;
 
-Enrolments::Enrolments(Cluster& cluster, core::Duration certificate_ttl, Operator& user, FaultTimes& faults,
-                       io_sim::Choices& choices)
-    : cluster_(cluster), user_(user), faults_(faults), chance_(choices.stream("workload", "enrolments")) {
-  found(certificate_ttl);
+Enrolments::Enrolments(Cluster& cluster, ManagedLife& life, Operator& user, io_sim::Choices& choices)
+    : cluster_(cluster), life_(life), user_(user), chance_(choices.stream("workload", "enrolments")) {
+  life_.on_revoked = [this](const std::string& key_id) { note_revoked(key_id); };
   cluster_.world().watch(this);
   cluster_.world().at(TrueTime{} + 10s, [this] { step(); });
 }
 
 std::string Enrolments::new_key() {
   return core::crypto::generate_key(core::crypto::KeyKind::ecdsa, core::crypto::sha256(std::to_string(++keys_)));
-}
-
-void Enrolments::found(core::Duration certificate_ttl) {
-  const core::WallTime now = cluster_.world().clock_reading(0).wall;
-  const auto first = std::make_shared<core::state::SetClusterTrust>();
-  first->trust = {.region = cluster_.regions().front(), .certificate_ttl = certificate_ttl};
-  core::trust::add_authority(first->trust, new_key(), now);
-  for (NodeId node = 0; node < cluster_.size(); ++node) {
-    const auto at = [&](std::uint16_t port) { return cluster_.world().address(node, port).text(); };
-    const std::string key = new_key();
-    auto member =
-        core::trust::read_join_request(core::trust::join_request({.name = cluster_.name(node),
-                                                                  .server = cluster_.is_server(node),
-                                                                  .http_address = at(io_sim::World::http_port),
-                                                                  .rpc_address = at(io_sim::World::rpc_port),
-                                                                  .serf_address = at(io_sim::World::serf_port)},
-                                                                 key, ""));
-    core::check(member && core::trust::certify(first->trust, *member, key, now), "a founder gets a certificate");
-    first->members.push_back(std::move(*member));
-  }
-  core::state::State state;
-  state.apply(1, *first);
-  for (NodeId node = 0; node < cluster_.size(); ++node)
-    give(node, core::trust::credentials_of(state, first->members[node]));
-  cluster_.adjust_config = [this, first](NodeId node, core::agent::Config& config) {
-    if (config.server) config.server->founders = first;
-    // A disk that was emptied or damaged gets the files of its join back.
-    config.credentials = credentials_text(given_.at(node));
-    for (const auto& file : cluster_.world().disk(node).read(core::trust::folder))
-      if (file.name == core::trust::credentials_file &&
-          core::trust::parse_credentials(file.bytes).value_or(Credentials{}).key_id == given_.at(node).key_id)
-        config.credentials = file.bytes;
-  };
-}
-
-void Enrolments::give(NodeId node, const Credentials& credentials) {
-  given_[node] = credentials;
-  cluster_.world().disk(node).carry_out(
-      {core::world::MakeDirectory{core::trust::folder}, core::world::SyncDirectory{""}});
 }
 
 void Enrolments::step() {
@@ -84,7 +44,7 @@ void Enrolments::step() {
   const Stranger& stranger = strangers_[chance_.below(strangers_.size())];
   if (draw < 8) return try_token(token);
   if (draw < 14) return intrude(stranger);
-  if (draw < 17) return remove(stranger.credentials, [] {});
+  if (draw < 17) return remove(stranger.credentials);
   if (draw < 19)
     return user_.request("DELETE", "/v1/cluster/token/" + core::trust::token_of(token.secret).id, "",
                          [&token](const Operator::Answer& answer) { token.is_revoked |= answer.status == 200; });
@@ -141,51 +101,29 @@ void Enrolments::try_token(Token& token) {
        });
 }
 
-void Enrolments::remove(const Credentials& member, const Then& then) {
-  user_.request(
-      "DELETE", "/v1/cluster/member/" + member.name, "", [this, member, then](const Operator::Answer& answer) {
-        if (answer.status != 404 && !(answer.status == 200 && answer.body.contains("true")))
-          return cluster_.world().at(cluster_.world().now() + 500ms, [this, member, then] { remove(member, then); });
-        if (const auto leader = cluster_.established_leader(); leader && answer.status == 200)
-          revoked_.try_emplace(member.key_id, cluster_.server(*leader)->state().log_index());
-        then();
-      });
+void Enrolments::remove(const Credentials& member) {
+  user_.request("DELETE", "/v1/cluster/member/" + member.name, "", [this, member](const Operator::Answer& answer) {
+    if (answer.status == 200) note_revoked(member.key_id);
+  });
 }
 
-// A client keeps running until it has joined again. A server leaves for good, while more than three remain.
+// The answer may have come from an earlier generation.
+void Enrolments::note_revoked(const std::string& key_id) {
+  const auto leader = cluster_.established_leader();
+  if (!leader) return;
+  const core::state::State& state = cluster_.server(*leader)->state();
+  if (std::ranges::count(core::trust::trust_of(state)->revoked, key_id, &core::model::RevokedKey::key_id) != 0 ||
+      cluster_.managed()->generations().size() == 1)
+    revoked_.try_emplace(key_id, state.log_index());
+}
+
+// A client joins again. A server leaves for good, while more than three remain.
 void Enrolments::remove_machine() {
   const auto node = static_cast<NodeId>(chance_.below(cluster_.size()));
   std::size_t servers = 0;
   for (NodeId one = 0; one < cluster_.servers(); ++one) servers += cluster_.has_left(one) ? 0 : 1;
-  if (is_removing_ || cluster_.has_left(node) || (cluster_.is_server(node) && servers <= 3)) return;
-  is_removing_ = true;
-  faults_.begin();
-  if (cluster_.is_server(node)) cluster_.note_removed(node);
-  remove(given_.at(node), [this, node] {
-    cluster_.world().at(cluster_.world().now() + chance_.between(0s, 10s), [this, node] {
-      if (!cluster_.is_server(node)) return join_again(node, new_key());
-      if (cluster_.world().is_up(node)) cluster_.world().lose_power(node);
-      is_removing_ = false;
-      faults_.end(cluster_.world().now());
-    });
-  });
-}
-
-void Enrolments::join_again(NodeId node, const std::string& key) {
-  const auto joined = [this, node, key](const std::optional<Credentials>& credentials) {
-    io_sim::World& world = cluster_.world();
-    if (!credentials) return world.at(world.now() + 1s, [this, node, key] { join_again(node, key); });
-    give(node, *credentials);
-    if (world.is_up(node)) {
-      world.kill(node);
-      world.start(node);
-    }
-    is_removing_ = false;
-    faults_.end(world.now());
-  };
-  create_token([this, node, key, joined](Token* token) {
-    token != nullptr ? join(*token, key, {.name = cluster_.name(node)}, joined) : joined(std::nullopt);
-  });
+  if (!cluster_.is_server(node)) return life_.remove(node, 0s);
+  if (servers > 3) life_.remove(node, std::nullopt);
 }
 
 // TRUST fails if the server follows this leader.
@@ -215,11 +153,8 @@ void Enrolments::intrude(const Stranger& stranger) {
 
 void Enrolments::handled(NodeId node, TrueTime /*at*/, const core::world::Event& event,
                          const core::world::Effects& effects) {
-  // The end of a fault may have switched a removed server on again.
-  if (io_sim::World& world = cluster_.world(); !is_removing_ && cluster_.is_server(node) && cluster_.has_left(node))
-    world.at(world.now() + 1s, [&world, node] {
-      if (world.is_up(node)) world.lose_power(node);
-    });
+  const std::size_t generations = cluster_.managed()->generations().size();
+  if (std::exchange(generations_, generations) != generations) revoked_.clear();
   const auto* const secured = core::base::get_if<core::world::StreamSecured>(&event);
   if (secured == nullptr || revoked_.empty() || cluster_.server(node) == nullptr || secured->stream.value % 2 == 0)
     return;
@@ -236,9 +171,9 @@ void Enrolments::at_end(std::vector<checkers::Violation>& out) const {
   const io_sim::World& world = cluster_.world();
   const auto leader = cluster_.established_leader();
   const auto trusted = leader ? core::trust::trust_of(cluster_.server(*leader)->state()) : nullptr;
-  if (is_removing_ || trusted == nullptr)
-    return out.push_back({"MEMBERS", world.now(), "a machine has not finished leaving or joining"});
-  if (!out.empty()) return;
+  if (!out.empty() || trusted == nullptr) return;
+  if (std::ranges::count(trusted->authorities, false, &core::model::CertificateAuthority::retired) > 1)
+    return out.push_back({"MEMBERS", world.now(), "an old CA is still trusted"});
   for (NodeId node = 0; node < cluster_.size(); ++node) {
     if (!cluster_.counts(node)) continue;
     // An operator may still have the oldest CA.
@@ -250,8 +185,6 @@ void Enrolments::at_end(std::vector<checkers::Violation>& out) const {
                        fmt::format("the certificate of {} fails with CA {}: {}", cluster_.name(node),
                                    authority->generation, why)});
   }
-  if (std::ranges::count(trusted->authorities, false, &core::model::CertificateAuthority::retired) > 1)
-    out.push_back({"MEMBERS", world.now(), "an old CA is still trusted"});
 }
 
 }  // namespace simulator

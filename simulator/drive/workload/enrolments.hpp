@@ -1,5 +1,5 @@
-// Makes the cluster a managed one, with real keys and certificates, and keeps changing its membership: tokens are
-// created, used and revoked, machines are removed and join again, the CA is replaced, and old snapshots are restored.
+// Keeps changing the membership of a managed cluster: tokens are created, used and revoked, machines are removed and
+// join again, the CA is replaced, and old snapshots are restored.
 //
 // MEMBERS: no spent, revoked or client's token and no revoked key gains what it may not. After the faults, every other
 // machine shows a valid certificate of the newest CA.
@@ -7,17 +7,14 @@
 
 #include <deque>
 #include <set>
-#include "core/trust/credentials.hpp"
-#include "simulator/rules/violation.hpp"
-#include "simulator/worlds/cluster/fault_times.hpp"
+#include "simulator/drive/managed/life.hpp"
 #include "simulator/worlds/cluster/operator.hpp"
 
 namespace simulator {
 
 class Enrolments final : public io_sim::Watcher {
  public:
-  Enrolments(Cluster& cluster, core::Duration certificate_ttl, Operator& user, FaultTimes& faults,
-             io_sim::Choices& choices);
+  Enrolments(Cluster& cluster, ManagedLife& life, Operator& user, io_sim::Choices& choices);
 
   void end() { has_ended_ = true; }
   const std::optional<std::string>& failure() const { return failure_; }
@@ -37,32 +34,28 @@ class Enrolments final : public io_sim::Watcher {
     std::string key;
     core::trust::Credentials credentials;
   };
-  using Then = std::function<void()>;
 
   std::string new_key();
-  void found(core::Duration certificate_ttl);
-  void give(NodeId node, const core::trust::Credentials& credentials);
   void step();
   void create_token(const std::function<void(Token*)>& then);
   void join(Token& token, const std::string& key, const core::model::ClusterMember& machine,
             const std::function<void(std::optional<core::trust::Credentials>)>& then);
   void try_token(Token& token);
-  void remove(const core::trust::Credentials& member, const Then& then);
+  void remove(const core::trust::Credentials& member);
+  void note_revoked(const std::string& key_id);
   void remove_machine();
-  void join_again(NodeId node, const std::string& key);
   void intrude(const Stranger& stranger);
 
   Cluster& cluster_;
+  ManagedLife& life_;
   Operator& user_;
-  FaultTimes& faults_;
   io_sim::Stream chance_;
   std::uint64_t keys_ = 0;
-  std::map<NodeId, core::trust::Credentials> given_;
   std::deque<Token> tokens_;
   std::vector<Stranger> strangers_;
   std::map<std::string, std::uint64_t> revoked_;  // by key ID: a log index at which it was revoked
   std::string snapshot_;
-  bool is_removing_ = false;  // a machine that has an agent
+  std::size_t generations_ = 1;  // a restore may undo the revocations of earlier ones
   bool has_ended_ = false;
   std::optional<std::string> failure_;
 };

@@ -122,7 +122,9 @@ class Ending {
     for (NodeId node = 0; node < cluster_.servers(); ++node) {
       if (!counts_here(node)) continue;
       const core::server::Server* const server = cluster_.server(node);
-      if (server->raft() == nullptr) {
+      if (server == nullptr) {
+        say("HEAL", fmt::format("{} runs no server of this cluster", cluster_.name(node)));
+      } else if (server->raft() == nullptr) {
         say("HEAL", fmt::format("{} has not read its disk yet", cluster_.name(node)));
       } else if (!raft.configuration().is_voter(server->id())) {
         say("HEAL",
@@ -140,7 +142,7 @@ class Ending {
     for (NodeId node = 0; node < cluster_.servers(); ++node) {
       if (!counts(node)) continue;
       const core::server::Server* const server = cluster_.server(node);
-      if (judged(server->gossip() == nullptr, "VIEW"))
+      if (judged(server == nullptr || server->gossip() == nullptr, "VIEW"))
         return say("VIEW", fmt::format("{} is not in the gossip pool", cluster_.name(node)));
       std::map<std::string, std::string> mine;
       for (const core::gossip::Member& member : server->gossip()->members())

@@ -53,7 +53,8 @@ class Peers final : public Rule {
     for (const auto& peer : before.servers)
       if (!peers_.contains(peer.id) && status_of(sight.node, peer.id) == MemberStatus::failed &&
           judged(!config->cleanup_dead_servers || (before.is_voter(peer.id) && peers_.voters() < needed)) &&
-          !past_.is_requested("/v1/operator/raft/peer"))
+          !past_.is_requested("/v1/operator/raft/peer") &&
+          !past_.is_requested("/v1/cluster/member/" + cluster_.name(nodes_[peer.id])))
         return fmt::format(
             "{} removes a failed server and leaves {} voters, against cleanup_dead_servers or min_quorum", sight.name,
             peers_.voters());

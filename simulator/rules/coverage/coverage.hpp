@@ -202,6 +202,22 @@ inline constexpr std::string_view points[] = {
     "a DNS standby named an instance",
     "a DNS answer named a last known instance",
     "a failed third voter kept its vote",
+    // managed clusters
+    "a server joined with a token",
+    "a server was removed from a managed cluster",
+    "a removed server ran while the gossip key was replaced",
+    "a server voted at a new address",
+    "a machine outlived all server addresses of its join",
+    "a cluster was restored from a backup",
+    "a cluster was recovered from a survivor",
+    "a recovery was refused because of a leader",
+    "a server met a newer generation",
+    "a server met a rival generation",
+    "a client went over to a newer generation",
+    "a superseded server rejoined",
+    "a drill ran beside production",
+    "a copied disk was refused for its machine ID",
+    "a copied disk ran beside its original",
 };
 inline constexpr std::size_t point_count = std::size(points);
 

@@ -110,6 +110,8 @@ void ServerPoints::changed_log(const Seen& was, const Seen& is, const core::raft
 }
 
 void ServerPoints::committed(const Seen& was, const Seen& is, const core::raft::Raft& raft) {
+  // A founder's log begins after a snapshot.
+  most_committed_ = std::max(most_committed_, raft.log().base_index());
   if (is.commit > most_committed_) {
     coverage_.reached("an entry was committed", is.commit.value - most_committed_.value);
     coverage_.reached("an entry was committed while there were faults", is.commit.value - most_committed_.value);

@@ -200,6 +200,10 @@ void Promises::starting(WallTime now, const Process& process) {
   ask_all(Hook::starting, [&](Rule& rule) { return rule.starting(moment(now), process); });
 }
 
+void Promises::starting_elsewhere(WallTime now, const Process& process) {
+  rules_.visit(Hook::starting, [&](std::string_view, Rule& rule) { rule.starting(moment(now), process); });
+}
+
 void Promises::signalled(WallTime now, const Process& process, std::int32_t signal) {
   if (const Judging judging("KILL"); past_.is_rewound(process.alloc_id)) return;
   ask_all(Hook::signalled, [&](Rule& rule) { return rule.signalled(moment(now), process, signal); });

@@ -46,6 +46,8 @@ class Promises {
   Past& past() { return past_; }
   void starting(WallTime now, const Process& process);
   void signalled(WallTime now, const Process& process, std::int32_t signal);
+  /// Like starting(), for a machine that follows another state than this. The rules count the start, and judge nothing.
+  void starting_elsewhere(WallTime now, const Process& process);
   void ended(WallTime now, const Process& process, bool well);
   /// Runs the liveness checks. `is_calm` means that there was no fault and no leader change since the last call.
   void look(WallTime now, bool is_calm);

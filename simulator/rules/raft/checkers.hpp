@@ -14,6 +14,7 @@ class OfRaft : public Checker {
   explicit OfRaft(std::size_t servers = 0) : check_(servers) {}
   std::string_view invariant() const override { return Check::rule; }
   std::optional<std::string> saw(const Sight& sight) override { return check_.check(raft_view(sight)); }
+  Check& rule() { return check_; }
 
  private:
   Check check_;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "simulator/rules/sound.hpp"
+#include "simulator/worlds/cluster/managed_machines.hpp"
 
 namespace simulator::checkers {
 namespace {
@@ -27,6 +28,11 @@ std::size_t Electable::supporters(const Round& round, NodeId server, TrueTime si
   for (NodeId other = 0; other < cluster.servers(); ++other) {
     const core::server::Server* const up = cluster.region_of(other) == region_ ? cluster.server(other) : nullptr;
     if (up == nullptr || up->raft() == nullptr || cluster.has_left(other)) continue;
+    // RETURN demands that it follows a leader again, which ends this.
+    if (cluster.managed() != nullptr &&
+        excused("a moved server may be an old copy",
+                cluster.managed()->has_moved(other) && raft.configuration().voters() > 1))
+      continue;
     const auto bad_disk = bad_disk_at_.find(other);
     if (!raft.configuration().is_voter(up->id()) || (bad_disk != bad_disk_at_.end() && bad_disk->second >= since))
       continue;

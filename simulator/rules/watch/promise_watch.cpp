@@ -61,6 +61,18 @@ core::WallTime PromiseWatch::wall() const {
   return {io_sim::world_began_unix_ns + cluster_.world().now().ns + wall_offset_.count()};
 }
 
+void PromiseWatch::begin_generation(const core::state::State& state) {
+  origin_ = core::server::unknown_origin;
+  leader_.reset();
+  promises_.restart(wall(), state);
+}
+
+// GENERATION and COPY judge what such a machine does.
+bool PromiseWatch::follows_another_state(NodeId node) const {
+  const Judging judging("GENERATION");
+  return excused("the job rules do not know the state that a machine follows", cluster_.is_outside(node));
+}
+
 void PromiseWatch::committed(const Commit& commit) {
   if (cluster_.region_of(commit.sight.node) != region_) return;
   core::server::PureResults* const shared = cluster_.pure_results();
@@ -124,10 +136,12 @@ promises::Process PromiseWatch::process_of(NodeId node, const core::world::TaskK
 void PromiseWatch::launching(NodeId node, TrueTime, const io_sim::Launch& launch) {
   used_hosts_.insert(node);
   alloc_hosts_.emplace(launch.key.alloc_id, node);
+  if (follows_another_state(node)) return promises_.starting_elsewhere(wall(), process_of(node, launch.key));
   promises_.starting(wall(), process_of(node, launch.key));
 }
 
 void PromiseWatch::signalled(NodeId node, TrueTime, const core::world::TaskKey& key, std::int32_t signal) {
+  if (follows_another_state(node)) return;
   // A client that finds its node ID in use by another machine takes a new ID, and stops that node's tasks.
   const promises::Alloc stored = promises_.state().alloc(key.alloc_id);
   if (stored != nullptr && cluster_.agent(node) != nullptr &&

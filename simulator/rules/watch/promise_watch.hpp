@@ -30,6 +30,8 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
   std::vector<Violation> pending();
   /// Call if the agents' wall clocks were set to another date.
   void set_wall(core::WallTime now) { wall_offset_ += now - wall(); }
+  /// Call when an operator has founded or recovered a managed cluster with this state.
+  void begin_generation(const core::state::State& state);
   /// Call for each committed command. `commit.command` must not be null.
   void committed(const Commit& commit);
   void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
@@ -53,6 +55,7 @@ class PromiseWatch final : public io_sim::Watcher, private promises::Hosts {
   PluginFaults plugin_faults(const core::model::Allocation& alloc) const override;
   void asked(const std::string& target);
   bool has_stayed_calm();
+  bool follows_another_state(NodeId node) const;
   promises::Process process_of(NodeId node, const core::world::TaskKey& key) const;
 
   Cluster& cluster_;

@@ -27,6 +27,7 @@ struct RuleSetup {
   const KnownServing* known_serving = nullptr;    // of the region
   const core::state::State* committed = nullptr;  // the region's state after its newest committed command
   const promises::Past* past = nullptr;
+  core::raft::SnapshotMeta first_snapshot{};  // with which the history begins, if an operator has founded it
 };
 
 }  // namespace simulator::checkers

@@ -65,10 +65,17 @@ std::unique_ptr<Rule> rule_from([[maybe_unused]] RuleSetup& setup) {
 
 std::unique_ptr<Rule> make_history(RuleSetup& setup) {
   auto history = std::make_unique<History>(setup.servers);
+  history->begin_after(setup.first_snapshot);
   history->pure_results = setup.cluster->pure_results();
   history->on_commit = setup.on_commit;
   setup.history = history.get();
   return history;
+}
+
+std::unique_ptr<Rule> make_log_match(RuleSetup& setup) {
+  auto match = std::make_unique<LogMatch>(setup.servers);
+  match->rule().begin_after(setup.first_snapshot);
+  return match;
 }
 
 std::unique_ptr<Rule> make_node_state(RuleSetup& setup) {
@@ -101,8 +108,7 @@ std::unique_ptr<Rule> make_dns_answers(RuleSetup& setup) {
 constexpr RuleRow cluster_rows[] = {
     // Raft
     {"ELECT", "No term has two leaders.", Scope::region, rule_from<Elect, &RuleSetup::servers>},
-    {"LOGMATCH", "Logs that share an entry share all earlier entries.", Scope::region,
-     rule_from<LogMatch, &RuleSetup::servers>},
+    {"LOGMATCH", "Logs that share an entry share all earlier entries.", Scope::region, make_log_match},
     {"SMSAFE", "Servers commit the same entries.", Scope::region, make_history},
     {"COMPLETE", "Leaders have all committed entries.", Scope::region,
      rule_from<Complete, &RuleSetup::servers, &RuleSetup::history>},
@@ -232,7 +238,15 @@ constexpr RuleRow cluster_rows[] = {
      "With an enforced, unfiltered audit log, each successful write has a durable record. No record has a token.",
      Scope::region, [](RuleSetup& setup) { return make_audited(*setup.cluster); }},
     {"MEMBERS",
-     "In a managed cluster, no spent token or revoked key gets in, and all other machines get valid certificates."},
+     "In a managed cluster, no spent token or revoked key gets in, and all other machines get valid certificates. A "
+     "removed server knows no gossip key that the cluster uses a minute later."},
+    {"GENERATION",
+     "No machine that has met a newer generation obeys an older one. A server that has met a newer or rival one "
+     "commits nothing more, and keeps its state. No other server stops, and no machine obeys a drill."},
+    {"RETURN", "Every member of a managed cluster that can reach a server is in the cluster again within a minute."},
+    {"COPY",
+     "A copied disk is refused if it has another machine ID or can reach its original. Otherwise at most one of the "
+     "two runs after a minute."},
     {"LIN", "Reads and writes are linearizable."},
     {"UPTIME", "While one machine is broken, writes succeed and services run in time. No cut download looks complete."},
     {"VISITOR",

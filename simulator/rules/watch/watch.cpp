@@ -1,8 +1,11 @@
 #include "simulator/rules/watch/watch.hpp"
 
+#include <algorithm>
+
 #include "simulator/rules/table.hpp"
 #include "simulator/rules/watch/promise_watch.hpp"
 #include "simulator/rules/watch/rule_setup.hpp"
+#include "simulator/worlds/cluster/managed_machines.hpp"
 
 namespace simulator::checkers {
 
@@ -12,12 +15,18 @@ constexpr core::Duration round_interval{1'000'000'000};
 
 constexpr core::Duration job_rules_interval{3'000'000'000};
 
+constexpr std::string_view rules_of_one_history[] = {
+    "ELECT", "LOGMATCH",  "SMSAFE", "COMPLETE", "IMMUTABLE", "DURABLE", "PREFIX",
+    "MONO",  "STATEHASH", "LEVEL",  "QUORUM",   "STEADY",    "HEAL",    "ACK",
+    "PEERS", "READABLE",  "REST",   "IDENTITY", "KEYS",      "WRAPPED", "NODESTATE"};
+
 }  // namespace
 
 namespace state = core::state;
 
 Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& faults)
     : cluster_(cluster),
+      scenario_(scenario),
       faults_(faults),
       health_(cluster.servers()),
 
@@ -31,11 +40,7 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
     disk_logs_.push_back(std::make_unique<DurableLog>(cluster.world().disk(node)));
   known_.resize(cluster.regions().size());
   const auto make = [&](Scope scope, std::size_t region) {
-    RuleSetup setup{&cluster, &scenario,   region,     cluster.servers(),
-                    &health_, &disk_logs_, &coverage_, [this](const Commit& commit) { committed(commit); }};
-    setup.known_serving = &jobs(region).known_serving();
-    setup.committed = &jobs(region).promises().state();
-    setup.past = &jobs(region).promises().past();
+    RuleSetup setup = setup_of(region);
     RuleSet out;
     for (const RuleRow& row : all_rules())
       if (auto rule = row.scope == scope ? row.make(setup) : nullptr) out.add(row.name, std::move(rule));
@@ -50,6 +55,29 @@ Watch::Watch(Cluster& cluster, const Scenario& scenario, const FaultTimes& fault
 }
 
 Watch::~Watch() = default;
+
+RuleSetup Watch::setup_of(std::size_t region) {
+  RuleSetup setup{&cluster_, &scenario_,  region,     cluster_.servers(),
+                  &health_,  &disk_logs_, &coverage_, [this](const Commit& commit) { committed(commit); }};
+  setup.known_serving = &jobs(region).known_serving();
+  setup.committed = &jobs(region).promises().state();
+  setup.past = &jobs(region).promises().past();
+  return setup;
+}
+
+// The rules that follow one Raft history start again, from the founder's snapshot. Those that follow hosts go on.
+void Watch::begin_generation(const core::server::Server& founder) {
+  generations_ = cluster_.managed()->generations().size();
+  known_[0] = founder.state();
+  jobs().begin_generation(founder.state());
+  if (on_generation) on_generation(founder.state());
+  RuleSetup setup = setup_of(0);
+  setup.first_snapshot = {founder.raft()->log().base_index(), founder.raft()->log().base_term(), {}, {}};
+  for (const std::string_view name : rules_of_one_history) of_regions_[0].retire(name);
+  for (const RuleRow& row : all_rules())
+    if (row.scope == Scope::region && std::ranges::count(rules_of_one_history, row.name) != 0)
+      if (auto rule = row.make(setup)) of_regions_[0].add(row.name, std::move(rule));
+}
 
 template <class Result, class View>
 void Watch::ask(Hook hook, Result (Rule::*call)(const View&), const View& view, std::optional<NodeId> node) {
@@ -137,6 +165,12 @@ void Watch::look_at_server(NodeId node, TrueTime at, const core::world::Event& e
   const core::server::Server* const server = cluster_.server(node);
   if (server == nullptr || server->raft() == nullptr) return;
   const core::raft::Raft& raft = *server->raft();
+  if (cluster_.managed() != nullptr) {
+    // Only the state tells which generation a log belongs to.
+    const bool is_empty = raft.last_index() == core::raft::Index{};
+    if (server->state().index() == 0 && !is_empty) return;
+    if (generations_ < cluster_.managed()->generations().size() && !is_empty) begin_generation(*server);
+  }
   const Brief now = brief(node, *server);
   Brief& before = briefs_[node];
   if (now == before) return;

@@ -20,6 +20,7 @@
 namespace simulator::checkers {
 
 class PromiseWatch;
+struct RuleSetup;
 
 class Watch final : public io_sim::Watcher {
  public:
@@ -44,6 +45,8 @@ class Watch final : public io_sim::Watcher {
 
   /// Told of each command that is seen committed for the first time, by whatever event is being handled.
   std::function<void(const Commit&)> on_command;
+  /// Told of the state with which a generation of a managed cluster begins.
+  std::function<void(const core::state::State&)> on_generation;
 
  private:
   // What the checkers read, in brief: while it stays, nothing is to be checked.
@@ -65,6 +68,8 @@ class Watch final : public io_sim::Watcher {
     TrueTime handed_over;
     friend bool operator==(const Brief&, const Brief&) = default;
   };
+  RuleSetup setup_of(std::size_t region);
+  void begin_generation(const core::server::Server& founder);
   Brief brief(NodeId node, const core::server::Server& server) const;
   void look_around(TrueTime at);
   void note_hand_over(NodeId node, TrueTime at, const core::world::Effects& effects);
@@ -79,7 +84,9 @@ class Watch final : public io_sim::Watcher {
   void note_job_rules(std::optional<NodeId> node, std::size_t region);
 
   Cluster& cluster_;
+  const Scenario& scenario_;
   const FaultTimes& faults_;
+  std::size_t generations_ = 0;  // of a managed cluster: how many the rules have been told of
   Health health_;
   DurableLogs disk_logs_;
   std::vector<RuleSet> of_regions_;                  // Scope::region

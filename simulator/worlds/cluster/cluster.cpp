@@ -10,6 +10,7 @@
 #include "io-sim/outside/vault_transit.hpp"
 #include "io-sim/plugins/plugin_host.hpp"
 #include "simulator/worlds/cluster/links.hpp"
+#include "simulator/worlds/cluster/managed_machines.hpp"
 #include "simulator/worlds/cluster/remembered_results.hpp"
 
 namespace simulator {
@@ -52,11 +53,12 @@ Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit
     if (plan.server && !plan.spare) founders_[region_of_.back()].push_back(plan.ip);
     by_name_.emplace(plan.name, node);
     left_.push_back(plan.spare);
+    outside_.push_back(false);
     levels_.push_back(static_cast<std::uint32_t>(scenario_.cluster.level));
     world_.add_node(plan.name, plan.ip, plan.machinery, [this, node](std::uint64_t seed) {
-      core::agent::Config config = config_of(node);
-      if (config.server) server_configs_[node] = *config.server;
-      return std::make_unique<core::agent::Agent>(std::move(config), seed);
+      std::optional<core::agent::Config> config = config_of(node);
+      if (config && config->server) server_configs_[node] = *config->server;
+      return config ? std::make_unique<core::agent::Agent>(std::move(*config), seed) : nullptr;
     });
     if (plan.engine) world_.give_engine(node, *plan.engine);
     if (scenario_.cluster.mesh)
@@ -92,6 +94,7 @@ Cluster::Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit
   }
   std::size_t fewest_servers = servers_;
   for (const std::vector<std::string>& founders : founders_) fewest_servers = std::min(fewest_servers, founders.size());
+  if (scenario_.cluster.managed) managed_ = std::make_shared<ManagedMachines>(*this);
   // The job rules apply each entry too.
   if (remembers) pure_results_ = std::make_unique<RememberedResults>(fewest_servers + 1);
 }
@@ -118,12 +121,14 @@ void Cluster::start_all() {
 }
 
 // What the daemon would make of the same settings at this address.
-core::agent::Config Cluster::config_of(NodeId node) const {
+std::optional<core::agent::Config> Cluster::config_of(NodeId node) const {
   const NodePlan& plan = plans_[node];
   agent::config::AgentConfig config = *plan.config;
   config.name = plan.name;
-  if (!plan.server && !scenario_.cluster.dns) config.client.servers = founders_[region_of_[node]];
-  if (plan.spare)
+  const std::optional<std::string> ip = managed_ ? managed_->prepare_start(node, config) : plan.ip;
+  if (!ip) return std::nullopt;
+  if (!managed_ && !plan.server && !scenario_.cluster.dns) config.client.servers = founders_[region_of_[node]];
+  if (plan.spare || managed_)
     config.server.bootstrap_expect = 0;
   else if (plan.server && config.server.bootstrap_expect == 0)
     config.server.bootstrap_expect = static_cast<std::int32_t>(founders_[region_of_[node]].size());
@@ -132,9 +137,9 @@ core::agent::Config Cluster::config_of(NodeId node) const {
     config.plugin.try_emplace(file);
   }
   agent::config::Addresses addresses;
-  addresses.advertise_http = *core::Address::parse(plan.ip, io_sim::World::http_port);
-  addresses.advertise_rpc = *core::Address::parse(plan.ip, io_sim::World::rpc_port);
-  addresses.advertise_serf = *core::Address::parse(plan.ip, io_sim::World::serf_port);
+  addresses.advertise_http = *core::Address::parse(*ip, io_sim::World::http_port);
+  addresses.advertise_rpc = *core::Address::parse(*ip, io_sim::World::rpc_port);
+  addresses.advertise_serf = *core::Address::parse(*ip, io_sim::World::serf_port);
   core::agent::Config out = agent::config::core_config(config, addresses, "/var/lib/nomad/alloc");
   if (scenario_.cluster.consul && out.client) out.client->consul.emplace();
   if (scenario_.cluster.mesh) {
@@ -163,7 +168,7 @@ core::agent::Config Cluster::config_of(NodeId node) const {
     const bool joins = plan.server ? join_by_themselves(region, region_of_[node]) : region == region_of_[node];
     if (joins && scenario_.cluster.dns) {
       out.retry_join.push_back(servers_name(region));
-    } else if (joins && plan.server) {
+    } else if (joins && plan.server && !managed_) {
       for (const std::string& other : founders_[region])
         if (other != plan.ip) out.retry_join.push_back(other);
     }
@@ -231,7 +236,8 @@ const core::agent::Agent* Cluster::agent(NodeId node) const {
 
 const core::server::Server* Cluster::server(NodeId node) const {
   const core::agent::Agent* const up = is_server(node) ? agent(node) : nullptr;
-  return up == nullptr ? nullptr : up->server();
+  const core::server::Server* const half = up == nullptr ? nullptr : up->server();
+  return half != nullptr && managed_ && !managed_->is_current(node, *half) ? nullptr : half;
 }
 
 void Cluster::set_core(const std::vector<NodeId>& nodes) {

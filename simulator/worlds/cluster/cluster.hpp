@@ -22,12 +22,17 @@ namespace simulator {
 using io_sim::NodeId;
 using io_sim::TrueTime;
 
+class ManagedMachines;
+
 class Cluster {
  public:
   /// Draws what the scenario leaves to chance, and adds the nodes to the world, all switched off. With `remembers` its
   /// servers share the results of pure functions, which changes nothing in the run.
   Cluster(io_sim::World& world, const Scenario& scenario, const NodeLimit& limit, io_sim::Choices& choices,
           bool remembers = true);
+
+  /// Null unless the cluster is managed.
+  ManagedMachines* managed() const { return managed_.get(); }
 
   /// Null unless it remembers.
   core::server::PureResults* pure_results() const { return pure_results_.get(); }
@@ -67,6 +72,7 @@ class Cluster {
 
   /// Null while the node is down.
   const core::agent::Agent* agent(NodeId node) const;
+  /// Null also if it does not run the current generation of a managed cluster.
   const core::server::Server* server(NodeId node) const;
   /// What a server that is up was started with.
   const core::server::Config& server_config(NodeId node) const { return server_configs_.at(node); }
@@ -85,6 +91,9 @@ class Cluster {
     note_left(node);
   }
   bool has_left(NodeId node) const { return left_[node]; }
+  /// A machine of a managed cluster is outside while it is a copy or a drill, or follows another generation.
+  void set_outside(NodeId node, bool is_outside) { outside_[node] = is_outside; }
+  bool is_outside(NodeId node) const { return outside_[node]; }
   /// A generated step has emptied the node's disk.
   void note_replaced(NodeId node) { replaced_.insert(node); }
   bool was_replaced(NodeId node) const { return replaced_.contains(node); }
@@ -93,13 +102,14 @@ class Cluster {
   void set_core(const std::vector<NodeId>& nodes);
   bool in_core(NodeId node) const { return core_.empty() || core_[node]; }
   /// Up, a member, and one of those of which it is asked that they are well.
-  bool counts(NodeId node) const { return world_.is_up(node) && !has_left(node) && in_core(node); }
+  bool counts(NodeId node) const { return world_.is_up(node) && !has_left(node) && !is_outside(node) && in_core(node); }
 
   /// Changes the configuration of an agent that is about to start.
   std::function<void(NodeId, core::agent::Config&)> adjust_config;
 
  private:
-  core::agent::Config config_of(NodeId node) const;
+  /// Empty if the agent refuses to start.
+  std::optional<core::agent::Config> config_of(NodeId node) const;
   void set_clock(NodeId node, io_sim::Stream chance);
   /// With `dns`: the name of a region's servers, and an answer to a lookup of it.
   std::string servers_name(std::size_t region) const;
@@ -122,7 +132,9 @@ class Cluster {
   std::vector<io_sim::Stream> dns_chance_;          // by region
   std::unique_ptr<core::server::PureResults> pure_results_;
   std::map<std::string, NodeId, std::less<>> by_name_;
+  std::shared_ptr<ManagedMachines> managed_;
   std::vector<bool> left_;
+  std::vector<bool> outside_;
   std::map<NodeId, core::server::Config> server_configs_;
   std::set<NodeId> replaced_;
   std::set<NodeId> removed_;

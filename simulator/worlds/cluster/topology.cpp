@@ -138,13 +138,14 @@ class Drawer {
   // Makes a server's agent this client too, if the scenario wants that and one is left.
   bool combine(NodePlan& client, const std::string& on_server) {
     for (NodePlan& server : std::span(nodes_).first(servers_)) {
-      if (server.spare || server.is_client() || server.region != client.region) continue;
+      if ((server.spare && !plan_.managed) || server.is_client() || server.region != client.region) continue;
       if (plan_.shape == "separate" && server.name != on_server) continue;
       auto config = std::make_shared<agent::config::AgentConfig>(*client.config);
       config->server = server.config->server;
       config->autopilot = server.config->autopilot;
       client.config = std::move(config);
       client.server = true;
+      client.spare = server.spare;
       client.server_name = server.name;
       server = std::move(client);
       return true;
@@ -163,7 +164,7 @@ class Drawer {
     config->datacenter = group == nullptr || group->datacenter.empty() ? plan_.datacenter : group->datacenter;
     config->managed = plan_.managed.has_value();
     if (plan_.tls || plan_.managed) config->tls.rpc = config->tls.verify_server_hostname = true;
-    if (plan_.acls) {
+    if (plan_.acls || plan_.managed) {
       config->acl.enabled = true;
       if (config->acl.replication_token.empty()) config->acl.replication_token = "6f1a1c4e-0000-4000-8000-7a1f00000001";
       if (config->server.authoritative_region.empty())

@@ -14,8 +14,8 @@ namespace server = core::server;
 namespace state = core::state;
 
 // These duties need Raft, keys, or calls to other agents. All others run here.
-using OmittedDuties =
-    boost::mp11::mp_list<server::Restoring, server::PeerSet, server::Keyring, server::Replication, server::CsiClaims>;
+using OmittedDuties = boost::mp11::mp_list<server::Restoring, server::PeerSet, server::Keyring, server::Replication,
+                                           server::CsiClaims, server::ServerAddresses, server::ServerHints>;
 
 struct LoneLeader::Duties
     : boost::mp11::mp_apply<server::DutyList,

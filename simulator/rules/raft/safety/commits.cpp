@@ -28,8 +28,8 @@ Wrong Commits::check(const View& view) {
     decided_ = std::max(decided_, view.raft.known_committed());
   for (std::uint64_t index = checked.up_to + 1; index <= commit; ++index) {
     const core::raft::Entry& entry = view.raft.log().at({index});
-    if (index <= entries_.size()) {
-      const Kept& kept = entries_[index - 1];
+    if (index <= length()) {
+      const Kept& kept = kept_at(index);
       const bool has_same_bytes = kept.entry.payload == entry.payload || kept.entry.bytes() == entry.bytes();
       if (judged(!has_same_bytes || kept.entry.term != entry.term || kept.entry.index != entry.index ||
                  kept.entry.kind != entry.kind))
@@ -41,9 +41,9 @@ Wrong Commits::check(const View& view) {
     }
     if (in_order_ && core::raft::Index{index} > decided_)
       return fmt::format("{} has committed index {}, which no leader has committed", view.name, index);
-    if (index > entries_.size() + 1)
+    if (index > length() + 1)
       return fmt::format("{} has committed index {}, but no server has committed index {}", view.name, index,
-                         entries_.size() + 1);
+                         length() + 1);
     entries_.push_back({entry, view.name});
   }
   if (commit > checked.up_to) {
@@ -66,7 +66,8 @@ std::uint64_t Commits::memory() const {
 }
 
 Wrong Commits::check_snapshot(const std::string& name, const core::raft::SnapshotMeta& meta) const {
-  if (meta.index.value != 0 && meta.index.value <= length() && term_at(meta.index) == meta.term) return std::nullopt;
+  const bool is_known = meta.index.value != 0 && meta.index >= first_.index && meta.index.value <= length();
+  if (is_known && term_at(meta.index) == meta.term) return std::nullopt;
   return fmt::format("{} has a snapshot at index {} of term {}, which was never committed", name, meta.index.value,
                      meta.term.value);
 }

@@ -16,14 +16,18 @@ class Commits {
   explicit Commits(std::size_t servers, bool in_order = true) : in_order_(in_order), checked_(servers) {}
   static constexpr const char* rule = "SMSAFE";
   Wrong check(const View& view);
+  /// The history begins with this snapshot. Call it before check().
+  void begin_after(const core::raft::SnapshotMeta& first) { first_ = first; }
 
   Wrong check_snapshot(const std::string& name, const core::raft::SnapshotMeta& meta) const;
   std::uint64_t memory() const;
 
-  std::uint64_t length() const { return entries_.size(); }
-  /// Of the entry that is committed at an index from 1 to length().
-  core::raft::Term term_at(core::raft::Index index) const { return entries_[index.value - 1].entry.term; }
-  const core::raft::Entry& at(core::raft::Index index) const { return entries_[index.value - 1].entry; }
+  std::uint64_t length() const { return first_.index.value + entries_.size(); }
+  /// Of the entry that is committed at an index up to length().
+  core::raft::Term term_at(core::raft::Index index) const {
+    return index <= first_.index ? first_.term : at(index).term;
+  }
+  const core::raft::Entry& at(core::raft::Index index) const { return kept_at(index.value).entry; }
   /// The last index that was committed in a term before this one.
   core::raft::Index decided_before(core::raft::Term term) const;
 
@@ -38,9 +42,12 @@ class Commits {
     core::raft::Entry entry;
     std::string server;
   };
+  const Kept& kept_at(std::uint64_t index) const { return entries_[index - first_.index.value - 1]; }
+
   bool in_order_;
+  core::raft::SnapshotMeta first_;
   std::vector<Checked> checked_;
-  std::vector<Kept> entries_;                               // [0] is index 1
+  std::vector<Kept> entries_;                               // those after `first_`
   std::map<core::raft::Term, std::uint64_t> last_decided_;  // the last index known to be committed in each term
   // By leaders, who may decide more than they hand out at once, and step down before the rest of it.
   core::raft::Index decided_;

@@ -8,9 +8,15 @@
 
 namespace simulator::raft_rules {
 
+void LogMatch::begin_after(const core::raft::SnapshotMeta& first) {
+  if (first.index.value == 0) return;
+  first_known_ = first.index.value;
+  known_ = {{Known{first.term}}};
+}
+
 const LogMatch::Known* LogMatch::find(std::uint64_t index, core::raft::Term term) const {
-  if (index == 0 || index > known_.size()) return nullptr;
-  const auto& here = known_[index - 1];
+  if (index < first_known_ || index - first_known_ >= known_.size()) return nullptr;
+  const auto& here = known_[index - first_known_];
   const auto found = std::find_if(here.begin(), here.end(), [&](const Known& known) { return known.term == term; });
   return found == here.end() ? nullptr : &*found;
 }
@@ -55,11 +61,13 @@ Wrong LogMatch::check(const View& view) {
     hasher.add(static_cast<std::uint64_t>(entry.kind));
     hasher.add(entry.bytes());
     mine.entries.push_back({entry.term, entry.payload, hasher.value()});
-    if (known_.size() < index) known_.resize(index);
+    if (index < first_known_)
+      return fmt::format("the log of {} has index {}, which precedes its history", view.name, index);
+    if (known_.size() <= index - first_known_) known_.resize(index - first_known_ + 1);
     const Known* const found = find(index, entry.term);
     if (found == nullptr) memory_ += hasher.value();
     if (found == nullptr)
-      known_[index - 1].push_back({entry.term, hasher.value(), view.server});
+      known_[index - first_known_].push_back({entry.term, hasher.value(), view.server});
     else if (judged(found->chain != hasher.value()))
       return fmt::format("the logs of {} and {} both have an entry of term {} at index {}, but differ at or before it",
                          view.name, logs_[found->server].name, entry.term.value, index);

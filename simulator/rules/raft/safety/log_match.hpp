@@ -13,6 +13,8 @@ class LogMatch {
   explicit LogMatch(std::size_t servers) : logs_(servers) {}
   static constexpr const char* rule = "LOGMATCH";
   Wrong check(const View& view);
+  /// The history begins with this snapshot. Call it before check().
+  void begin_after(const core::raft::SnapshotMeta& first);
   std::uint64_t memory() const { return memory_; }
 
  private:
@@ -38,7 +40,8 @@ class LogMatch {
   const Known* find(std::uint64_t index, core::raft::Term term) const;
 
   std::vector<Server> logs_;
-  std::vector<std::vector<Known>> known_;  // by index - 1: one for each term seen there
+  std::uint64_t first_known_ = 1;
+  std::vector<std::vector<Known>> known_;  // by index, from `first_known_`: one for each term seen there
   std::uint64_t memory_ = 0;
 };
 
