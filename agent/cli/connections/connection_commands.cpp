@@ -164,7 +164,8 @@ int connection_list(Call& call) {
   for (const std::string& name : all.names()) {
     const auto read = all.read(name);
     if (!read) call.warn(read.error());
-    const Connection one = read.value_or(Connection{});
+    Connection one = read.value_or(Connection{});
+    one.address = all.current_address(name, one);
     const bool is_current = name == all.selected();
     list.push_back(boost::json::object{{"Name", name},
                                        {"Current", is_current},

@@ -190,6 +190,11 @@ std::expected<Connection, std::string> Connections::read(const std::string& name
   return out;
 }
 
+std::string Connections::current_address(const std::string& name, const Connection& connection) const {
+  if (!connection.address.starts_with("https://")) return connection.address;
+  return ServerList(io_, connection, folder_ + '/' + name, {}).current_address();
+}
+
 // The connection exists once its last file does, so an interrupted run can be repeated.
 std::expected<std::string, std::string> Connections::add(const std::string& name, const Connection& connection) const {
   auto folder = folder_of(name);

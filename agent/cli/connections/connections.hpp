@@ -50,6 +50,8 @@ class Connections {
   /// The name in NOMAD_CONNECTION, or else the current one. May be empty.
   std::string selected() const;
   std::expected<Connection, std::string> read(const std::string& name) const;
+  /// The address of a connection that read() has returned, or what it has learned in its place.
+  std::string current_address(const std::string& name, const Connection& connection) const;
 
   /// Never replaces a connection. Returns its folder.
   std::expected<std::string, std::string> add(const std::string& name, const Connection& connection) const;

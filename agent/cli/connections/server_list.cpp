@@ -74,9 +74,12 @@ std::string ServerList::address_for(const Streams& io, std::string_view target) 
 std::string ServerList::public_address(const Streams& io) {
   const std::lock_guard lock(mutex_);
   choose(io);
-  if (chosen_ != loopback_) return chosen_;
-  return servers_ && !servers_->empty() && std::ranges::count(*servers_, address()) == 0 ? servers_->front()
-                                                                                         : address();
+  return chosen_ == loopback_ ? current_address() : chosen_;
+}
+
+const std::string& ServerList::current_address() const {
+  const bool has_left = servers_ && !servers_->empty() && std::ranges::count(*servers_, address()) == 0;
+  return has_left ? servers_->front() : address();
 }
 
 void ServerList::pass_on(const Streams& io, Connection& copy) {

@@ -24,6 +24,8 @@ class ServerList {
 
   /// The connection's own address.
   const std::string& address() const { return connection_.address; }
+  /// That address, or a server's if it is known to have left the cluster. Asks nobody. For one thread only.
+  const std::string& current_address() const;
   /// Where to send a request to `target`, a path with its query.
   std::string address_for(const Streams& io, std::string_view target);
   /// The address of a server that answers, as other machines reach it.

@@ -134,6 +134,7 @@ class ServerList(support.TestCase):
         self.one.mood, self.three.mood = "well", "dead"
         self.type("operator", "api", "/v1/nodes")
         self.assertEqual((self.one.requests, new.work()), ([], ["GET /v1/nodes"]))
+        self.assertIn(new.address, self.type("connection", "list"))
 
     def test_a_stranger_at_a_servers_address_gets_no_token_and_teaches_nothing(self) -> None:
         self.learn()
