@@ -130,6 +130,14 @@ std::filesystem::path handover_path(const std::filesystem::path& folder, const c
   return folder / handover_name(listener, '_');
 }
 
+void abandon_other_addresses(const std::filesystem::path& folder, const core::world::ListenDns& current) {
+  std::error_code error;
+  // The name of a listener on the host ends with an empty allocation ID.
+  for (std::filesystem::directory_iterator one(folder, error), end; one != end; one.increment(error))
+    if (one->path().string().ends_with('_') && one->path() != handover_path(folder, current))
+      ::unlink(one->path().c_str());
+}
+
 std::expected<host::Fd, std::string> open_handover(const std::filesystem::path& path) {
   if (std::string error = host::make_socket_folder(path.parent_path()); !error.empty())
     return std::unexpected(std::move(error));

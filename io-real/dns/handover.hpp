@@ -36,6 +36,8 @@ std::string text_of(const Parcel& parcel);
 
 /// The name changes when the listener's network namespace is removed or replaced.
 std::filesystem::path handover_path(const std::filesystem::path& folder, const core::world::ListenDns& listener);
+/// Makes standbys close their listeners on the host, but for `current`.
+void abandon_other_addresses(const std::filesystem::path& folder, const core::world::ListenDns& current);
 /// Creates the folder if needed, and replaces what is at the path.
 std::expected<host::Fd, std::string> open_handover(const std::filesystem::path& path);
 /// Returns the three sockets that a standby holds for the path, or none. Unless `services` is null, it receives the

@@ -41,8 +41,11 @@ void Server::carry_out(const core::world::ListenDns& listen) {
   core::world::DnsListening result{listen.token, ""};
   result.error = open(listen, state_->has_inherited ? nullptr : &result.services);
   if (!result.services.empty()) state_->has_inherited = true;
-  if (result.error.empty() && listen.alloc_id.empty())
+  if (result.error.empty() && listen.alloc_id.empty()) {
     result.lacks_cgroups = !state_->queries.owners().is_supported(listen.address);
+    // A loopback address may only stand in until the network is up again.
+    if (!listen.address.is_loopback()) abandon_other_addresses(handover_folder_, listen);
+  }
   report_(std::move(result));
   state_->standby->listener_changed(listen.alloc_id);
 }

@@ -190,7 +190,7 @@ class ManagedNetworksTest(managed.ManagedCase):
         one.restart()
         one.port_of("web", one.ip)
         one.resolves(one.ip)
-        wait_until(lambda: not any(is_open(one.public, each) for each in (4646, 4647, 4648, port)), "all is closed")
+        wait_until(lambda: not any(is_open(one.public, each) for each in (4646, 4647, 4648, 53, port)), "all is closed")
         wait_until(lambda: "No problems" in one.problems(), "the problem has ended")
 
     def test_a_late_network_with_a_new_address(self):
