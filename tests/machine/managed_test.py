@@ -1,4 +1,7 @@
-"""Tests `nomad cluster init` under systemd: with the package, which is then purged, and with the program alone."""
+"""Tests `nomad cluster init` under systemd: with the package, which is then purged, and with the program alone.
+
+Another machine reboots with a new address and a late network.
+"""
 
 import json
 import pathlib
@@ -17,6 +20,15 @@ capability {
   access_mode     = "single-node-writer"
   attachment_mode = "file-system"
 }"""
+
+# The cluster's network. QEMU's own carries the test's commands, so it has to stay as it is.
+LAN = """[Unit]
+After=nomad.service
+[Service]
+ExecStart=/bin/sh -c 'sleep 20; ip link add lan up type bridge; ip address add %s/24 dev lan'
+[Install]
+WantedBy=multi-user.target"""
+ASKER = "trap exit TERM; while sleep 2; do busybox nslookup -type=a web.service.nomad >$NOMAD_TASK_DIR/notes; done"
 
 
 class ManagedMachine(machine.Machine):
@@ -84,6 +96,40 @@ class ManagedTest(machine.TestCase):
             self.assertIn(words, output)
         self.machine.run("rm /root/download")
         self.runs_a_job_across_a_reboot()
+
+
+class MovedMachineTest(machine.TestCase):
+    machine_type = ManagedMachine
+    files = ManagedTest.files
+
+    def serves_at(self, address):
+        guest = self.machine
+        for port in (8001, 8002):
+            wait_until(lambda port=port: guest.attempt(f"wget -q -T 5 -O - http://{address}:{port}/")[1] == "hello",
+                       lambda: f"the services answer at {address}:\n{guest.journal()}")
+            self.assertFalse(guest.answers(port), "the port is open on the other network too")
+        wait_until(lambda: f"Address: {address}" in " ".join(guest.notes("asker")), "a task resolves the service")
+        # A task that a reboot has interrupted is listed for a while.
+        wait_until(lambda: {one["Kind"] for one in json.loads(guest.attempt("nomad operator problems -json")[1])} <= {"restarts"},
+                   lambda: "the problems have ended:\n" + guest.attempt("nomad operator problems")[1])
+
+    def test_a_reboot_with_a_new_address_and_a_late_network(self):
+        guest = self.machine
+        guest.run("cp /payload/libldns.so.3 /usr/lib/x86_64-linux-gnu; sed -i /^addresses/d /etc/nomad.d/tests.hcl\n"
+                  "/usr/bin/ip link add lan up type bridge; /usr/bin/ip address add 10.9.0.5/24 dev lan")
+        guest.add_engine("docker")
+        guest.run("nomad cluster init -advertise 10.9.0.5")
+        guest.await_node("exec", "docker")
+        web = machine.web("web", "exec", 8001)
+        web.group += '\nservice {\n name = "web"\n provider = "nomad"\n port = "http"\n}'
+        guest.start(web, machine.web("boxed", "docker", 8002), Job("asker", "raw_exec", ASKER))
+        self.serves_at("10.9.0.5")
+
+        guest.write("/etc/systemd/system/lan.service", LAN % "10.9.0.6")
+        guest.run("systemctl enable --quiet lan")
+        guest.reboot()
+        self.serves_at("10.9.0.6")
+        self.assertIn("no address for ports yet", guest.run("journalctl -q -b -o cat -u nomad"), "the network was late")
 
 
 if __name__ == "__main__":
