@@ -24,11 +24,19 @@ std::string reason_in(const std::string& marker, const char* otherwise) {
   return text.empty() ? otherwise : text;
 }
 
-// Releases before 0.6.0 wrote no record.
-MachineRecord stored_record(const MachineFacts& facts) {
+std::optional<MachineRecord> stored_record(const MachineFacts& facts) {
   boost::system::error_code error;
   const auto json = boost::json::parse(file_of(facts, in_folder(machine_file)).value_or(""), error);
-  return error ? MachineRecord{} : describe::from_json<MachineRecord>(json).value_or(MachineRecord{});
+  auto record = describe::from_json<MachineRecord>(json);
+  return error || !record ? std::nullopt : std::optional(std::move(*record));
+}
+
+// Releases before 0.6.0 wrote no record. An address on one of the machine's networks was its own, and not a NAT's.
+MachineRecord assumed_record(const Address& configured, const MachineFacts& facts) {
+  MachineRecord out{.configured_ip = configured.is_set() ? configured.ip_text() : ""};
+  for (const HostAddress& one : facts.addresses)
+    if (one.subnet.contains(configured)) out.address = base::Subnet{{configured.ip, 0}, one.subnet.prefix}.text();
+  return out;
 }
 
 world::FileContents record_file(const MachineRecord& record) {
@@ -109,7 +117,8 @@ std::expected<Start, std::string> decide_start(const Address& configured, const 
     out.superseded = reason_in(*why, "it has met a newer or a rival generation of the cluster");
   out.runs_server = out.credentials.server && out.superseded.empty();
 
-  const MachineRecord stored = stored_record(facts);
+  const auto found = stored_record(facts);
+  const MachineRecord stored = found.value_or(assumed_record(configured, facts));
   out.record = followed(with_configured(stored, configured), facts.addresses);
   if (!facts.machine_id.empty()) out.record.machine_id = facts.machine_id;
   out.ip = ip_of(out.record);
@@ -133,6 +142,11 @@ std::expected<Start, std::string> decide_start(const Address& configured, const 
   if (out.has_moved())
     out.notice =
         fmt::format("This machine's address has changed from {} to {}", out.last_ip.ip_text(), out.ip.ip_text());
+  if (!found && out.record.address.empty() && out.ip.is_set() && !out.ip.is_loopback())
+    out.notice = fmt::format(
+        "No interface has the advertised address {}, as behind NAT. If this machine has moved instead, run `nomad "
+        "cluster move -advertise IP`",
+        out.ip.ip_text());
   if (auto file = record_file(out.record); file.bytes != file_of(facts, in_folder(machine_file)))
     out.writes.push_back(std::move(file));
   return out;

@@ -45,6 +45,14 @@ TEST_F(MemberStart, ADiskOfAnEarlierReleaseAdoptsTheMachineAndAnUnchangedStartWr
   EXPECT_TRUE(probed.empty());
 }
 
+TEST_F(MemberStart, ADiskOfAnEarlierReleaseMayHaveMovedAlready) {
+  const auto disk = facts.files;
+  EXPECT_EQ(boot({"10.0.0.9/24"}).ip.ip_text(), "10.0.0.9");
+  EXPECT_EQ(probed, std::vector<std::string>{"10.0.0.5:4646"});
+  facts.files = disk;
+  EXPECT_TRUE(boot({"10.9.0.9/24"}).notice.contains("nomad cluster move"));
+}
+
 TEST_F(MemberStart, TakesTheOnlyAddressOnItsNetworkAndKeepsIt) {
   boot({"10.0.0.5/24"});
   const Start moved = boot({"203.0.113.9/24", "10.0.0.9/24"});

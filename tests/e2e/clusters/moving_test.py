@@ -49,7 +49,8 @@ class MovingTest(ManagedCase):
         for folder in ("cluster", "client"):
             shutil.copytree(f"{original.data}/{folder}", f"{copy.data}/{folder}", ignore=shutil.ignore_patterns("tasks", "dns*"))
         settings = pathlib.Path(original.config, "zz-cluster.hcl").read_text()
-        pathlib.Path(copy.config, "zz-cluster.hcl").write_text(settings.replace(original.data, copy.data).replace(original.ip, copy.ip))
+        settings = settings.replace(original.data, copy.data).replace(original.ip, copy.ip)
+        pathlib.Path(copy.config, "zz-cluster.hcl").write_text(settings)
         return copy
 
     def is_refused(self, copy, evidence):
