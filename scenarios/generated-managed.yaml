@@ -12,6 +12,9 @@ timeline:
   - {at: 62s..75s, chance: 40%, cluster_restore: down, reinstalled: true}
   - {at: 62s..75s, chance: 40%, cluster_restore: spares}
   - {at: 62s..75s, chance: 30%, cluster_recover: down}
+  # A server moves while the leader is away.
+  - {at: 40s, chance: 50%, new_address: 1 random follower}
+  - {at: 40s, chance: 50%, crash: leader, for: 5s..15s}
   # The old leader goes on behind a partition.
   - {at: 150s, chance: 40%, partition: 1 random follower + 1..2 random clients | rest, for: 30s..60s}
   - {every: 3s, from: 155s, to: 170s, chance: 50%, cluster_recover: 1 random server}

@@ -7,6 +7,33 @@ namespace simulator {
 
 constexpr core::Duration time_to_exclude = std::chrono::minutes(1);
 
+ExclusionRules::ExclusionRules(ManagedScene& scene, ReturnRule& returns) : scene_(scene), returns_(returns) {
+  scene_.world.watch(this);
+}
+
+void ExclusionRules::handled(NodeId node, TrueTime /*at*/, const core::world::Event& /*event*/,
+                             const core::world::Effects& /*effects*/) {
+  const core::server::Server* const server = scene_.machines.has_moved(node) ? scene_.any_server(node) : nullptr;
+  if (server == nullptr) return;
+  const core::raft::Raft& raft = *server->raft();
+  const core::raft::Configuration& peers = raft.configuration();
+  const core::raft::Server* const own = peers.find(server->id());
+  if (own == nullptr || own->address == scene_.world.address(node, io_sim::World::rpc_port).text()) return;
+  Moved& moved = moved_[node];
+  if (moved.life != scene_.world.life(node)) moved = {scene_.world.life(node), raft.term()};
+  moved.has_known_leader = moved.has_known_leader || (raft.leader() && !raft.is_leader());
+  for (NodeId other = 0; other < scene_.cluster.servers(); ++other)
+    if (scene_.any_server(other) != nullptr && scene_.world.network().reaches(other, node))
+      moved.reached.insert(scene_.any_server(other)->id());
+  const auto is_unheard = [&](const core::raft::Server& peer) {
+    return peers.is_voter(peer.id) && !moved.reached.contains(peer.id);
+  };
+  if (!moved.has_known_leader && std::ranges::any_of(peers.servers, is_unheard) &&
+      judged(raft.term() > moved.first_term && raft.vote(), "COPY"))
+    scene_.fail("COPY", fmt::format("{} votes in term {} at a new address, although nobody could check its log",
+                                    scene_.cluster.name(node), raft.term().value));
+}
+
 bool ExclusionRules::has_key(NodeId node, const std::string& key_id) const {
   return scene_.machines.credentials(node).value_or(core::trust::Credentials{}).key_id == key_id;
 }
@@ -19,7 +46,7 @@ void ExclusionRules::copied(NodeId original, NodeId copy, bool has_same_id) {
   const bool must_be_refused = !has_same_id || (reaches && scene_.is_sound(copy));
   std::erase_if(copies_, [&](const Copy& one) { return one.node == copy; });
   copies_.push_back({original, copy, own->key_id, must_be_refused, scene_.world.now()});
-  if (!must_be_refused) returns_.note_twin(original);
+  if (!must_be_refused) scene_.machines.set_had_twin(original, true);
   if (!has_same_id) scene_.coverage.reached("a copied disk was refused for its machine ID");
   judge(copies_.back());
 }
@@ -31,12 +58,10 @@ void ExclusionRules::judge(Copy& copy) {
     return scene_.fail("COPY", what + " is not refused");
   const auto runs = [&](NodeId node) {
     return scene_.world.is_up(node) && !scene_.world.is_paused(node) && scene_.is_sound(node) &&
-           has_key(node, copy.key_id);
+           has_key(node, copy.key_id) && returns_.obstacle(node) == ReturnRule::Obstacle::none;
   };
-  const auto leader = scene_.cluster.established_leader();
-  // Only a member's key reaches the leader, who can tell.
-  if (!runs(copy.node) || !runs(copy.original) || !leader || !scene_.cluster.is_client(copy.original) ||
-      scene_.cluster.server(*leader)->state().row<core::state::ClusterMembers>(copy.key_id) == nullptr) {
+  // The leader finds twins by their nodes.
+  if (!runs(copy.node) || !runs(copy.original) || !scene_.cluster.is_client(copy.original)) {
     copy.both_run_since = scene_.world.now();
     return;
   }

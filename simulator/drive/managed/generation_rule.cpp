@@ -44,8 +44,10 @@ void GenerationRule::handled(NodeId node, TrueTime at, const core::world::Event&
     mark_if_outside(node);
   }
   const bool has_several = scene_.machines.generations().size() > 1;
-  if (const auto* const secured = core::base::get_if<core::world::StreamSecured>(&event); secured && has_several)
+  if (const auto* const secured = core::base::get_if<core::world::StreamSecured>(&event); secured && has_several) {
     shown(node, secured->chain);
+    judge_connection(node, *secured, effects);
+  }
   for (const core::world::Effect& effect : effects) {
     if (const auto* const use = core::base::get_if<core::world::UseCertificate>(&effect)) certified(node, use->chain);
     if (core::base::holds_alternative<core::world::Exited>(effect)) exited(node);
@@ -63,6 +65,27 @@ void GenerationRule::shown(NodeId node, const std::string& chain) {
       (trust && std::ranges::count(trust->revoked, peer.key_id, &core::model::RevokedKey::key_id) != 0))
     return;
   if (scene_.verifies(chain, own->authorities)) meet(node, peer.generation);
+}
+
+// An agent sends its requests over the connections that it has opened, which have even numbers.
+void GenerationRule::judge_connection(NodeId node, const core::world::StreamSecured& secured,
+                                      const core::world::Effects& effects) {
+  const auto closes = [&](const core::world::Effect& effect) {
+    const auto* const close = core::base::get_if<core::world::CloseStream>(&effect);
+    return close != nullptr && close->stream == secured.stream;
+  };
+  const auto sends = [&](const core::world::Effect& effect) {
+    const auto* const send = core::base::get_if<core::world::SendStream>(&effect);
+    return send != nullptr && send->stream == secured.stream;
+  };
+  for (NodeId server = 0; secured.stream.value % 2 == 0 && server < scene_.cluster.servers(); ++server) {
+    const auto other = scene_.world.certificate(server) == secured.chain ? generation_of_state(server) : std::nullopt;
+    if (other && other->number < agents_[node].newest &&
+        judged(std::ranges::any_of(effects, sends) && std::ranges::none_of(effects, closes), "GENERATION"))
+      scene_.fail("GENERATION",
+                  fmt::format("{} has met generation {}, but calls {}, whose state is of {}", scene_.cluster.name(node),
+                              agents_[node].newest, scene_.cluster.name(server), core::trust::generation_name(*other)));
+  }
 }
 
 void GenerationRule::meet(NodeId node, const Generation& generation) {
@@ -134,6 +157,7 @@ void GenerationRule::judge_leader(NodeId node, std::uint64_t met, NodeId leader)
 
 void GenerationRule::look() {
   for (NodeId node = 0; node < agents_.size(); ++node) {
+    mark_if_outside(node);
     Agent& agent = agents_[node];
     io_sim::Disk& disk = scene_.world.disk(node);
     if (!scene_.is_sound(node) || scene_.world.is_paused(node)) agent.unstored_since = scene_.world.now();
@@ -154,7 +178,8 @@ void GenerationRule::mark_if_outside(NodeId node) {
   const Generation& current = machines.generations().back();
   const bool follows = machines.generations().size() == 1 ||
                        (std::ranges::count(agents_[node].met, current) != 0 && newest_met(node) <= current.number);
-  scene_.cluster.set_outside(node, !follows || machines.is_copy(node) || machines.is_drill(node));
+  scene_.cluster.set_outside(node, !follows || machines.is_copy(node) || machines.has_twin(node) ||
+                                       machines.is_marked_as_copy(node) || machines.is_drill(node));
 }
 
 }  // namespace simulator

@@ -36,6 +36,7 @@ class GenerationRule final : public io_sim::Watcher {
   };
 
   void shown(NodeId node, const std::string& chain);
+  void judge_connection(NodeId node, const core::world::StreamSecured& secured, const core::world::Effects& effects);
   void meet(NodeId node, const Generation& generation);
   void certified(NodeId node, const std::string& chain);
   void judge_server(NodeId node);

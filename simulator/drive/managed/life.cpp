@@ -223,9 +223,9 @@ void ManagedLife::clone(NodeId original, NodeId onto, bool has_same_id) {
   chores_[onto] = {.is_busy = chores_[onto].is_busy};
   scene_.cluster.note_replaced(onto);
   scene_.cluster.note_started(onto);
-  generations_.mark_outsiders();
   scene_.world.start(onto);
   exclusions_.copied(original, onto, has_same_id);
+  generations_.mark_outsiders();
 }
 
 // A server that is only down does not count as lost.

@@ -12,9 +12,8 @@ constexpr core::Duration time_to_return = std::chrono::minutes(1);
 constexpr core::Duration time_to_learn_address = std::chrono::seconds(15);
 constexpr core::Duration leader_answer_lasts = std::chrono::seconds(3);
 
-// Labels of a disk, so that an older copy of it knows less.
+// A label of a disk, so that an older copy of it knows less.
 constexpr std::string_view knows_label = "knows a server at ";
-constexpr const char* twin_label = "had a twin";
 
 std::string knows_label_of(const std::string& ip) { return fmt::format("{}{}", knows_label, ip); }
 
@@ -41,9 +40,6 @@ void ReturnRule::joined(NodeId node) {
     seen_[node].join_addresses.insert(ip);
   }
 }
-
-void ReturnRule::note_twin(NodeId original) { scene_.world.disk(original).labels[twin_label] = ""; }
-bool ReturnRule::had_twin(NodeId node) const { return scene_.world.disk(node).labels.contains(twin_label); }
 
 void ReturnRule::ask_for_leader(NodeId node) {
   const auto answered = [this, node, life = scene_.world.life(node), met = generations_.newest_met(node)](
@@ -93,10 +89,11 @@ ReturnRule::Obstacle ReturnRule::find_obstacle(NodeId node, NodeId leader) const
   const core::state::State& state = scene_.cluster.server(leader)->state();
   const auto own = scene_.machines.credentials(node);
   const auto member = own ? state.row<core::state::ClusterMembers>(own->key_id) : nullptr;
-  if (member == nullptr || member->leaving || (had_twin(node) && scene_.machines.is_marked_as_copy(node)))
+  if (member == nullptr || member->leaving ||
+      (scene_.machines.had_twin(node) && scene_.machines.is_marked_as_copy(node)))
     return Obstacle::not_a_member;
   if (scene_.machines.is_marked_as_older(node) &&
-      (had_twin(node) || scene_.world.disk(node).labels.contains(put_back_label)))
+      (scene_.machines.had_twin(node) || scene_.world.disk(node).labels.contains(put_back_label)))
     return Obstacle::older_copy;
   // After a restore from an old backup, the machine may know better than the cluster.
   const std::string& shown = scene_.world.certificate(leader);
@@ -143,14 +140,11 @@ void ReturnRule::judge(NodeId node) {
   const Judging judging("RETURN");
   const ManagedMachines& machines = scene_.machines;
   Seen& seen = seen_[node];
-  bool has_twin = false;
-  for (NodeId other = 0; other < seen_.size(); ++other)
-    has_twin = has_twin || (had_twin(node) && machines.is_copy(other));
   const bool is_idle = !scene_.cluster.is_client(node) && machines.is_superseded(node);
   if (seen.why_out.empty() || is_idle || scene_.cluster.has_left(node) || machines.is_copy(node) ||
       machines.is_drill(node) || seen.obstacle != Obstacle::none ||
       excused("the machine has a fault", !machines.is_in_service(node) || !scene_.is_sound(node)) ||
-      excused("a copy with its machine ID exists", has_twin))
+      excused("a copy with its machine ID exists", machines.has_twin(node)))
     seen.due_since = scene_.world.now();
   else if (judged(std::min(scene_.world.now() - seen.due_since, calm_for()) > time_to_return))
     scene_.fail("RETURN", fmt::format("{} has been able to reach a server for a minute, but {}",
@@ -183,6 +177,7 @@ void ReturnRule::look() {
       if (scene_.machines.has_moved(node)) scene_.coverage.reached("a server voted at a new address");
       scene_.machines.note_followed(node);
     }
+    if (is_in && unchanged_for(node) > time_to_learn_address) scene_.machines.set_had_twin(node, false);
     judge(node);
   }
 }

@@ -22,9 +22,6 @@ class ReturnRule {
   void look();
   /// The machine has the servers' addresses from a command.
   void joined(NodeId node);
-  /// The machine's disk was copied to one that cannot know that it is a copy. Either may win.
-  void note_twin(NodeId original);
-  bool had_twin(NodeId node) const;
 
   // As of the last look.
   /// Empty if the machine is in the cluster.

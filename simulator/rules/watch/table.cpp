@@ -246,7 +246,7 @@ constexpr RuleRow cluster_rows[] = {
     {"RETURN", "Every member of a managed cluster that can reach a server is in the cluster again within a minute."},
     {"COPY",
      "A copied disk is refused if it has another machine ID or can reach its original. Otherwise at most one of the "
-     "two runs after a minute."},
+     "two runs after a minute. A server at a new address votes only after its log could be checked."},
     {"LIN", "Reads and writes are linearizable."},
     {"UPTIME", "While one machine is broken, writes succeed and services run in time. No cut download looks complete."},
     {"VISITOR",

@@ -18,6 +18,7 @@ constexpr core::Duration service_restart_delay = std::chrono::seconds(2);  // Re
 constexpr const char* machine_id_label = "machine ID";
 constexpr const char* advertise_label = "advertise";  // as the join wrote it into the configuration
 constexpr const char* owner_label = "owner";
+constexpr const char* twin_label = "had a twin";
 constexpr const char* drill_label = "drill";
 constexpr const char* followed_label = "followed a leader at";
 
@@ -103,6 +104,19 @@ bool ManagedMachines::is_marked_as_older(NodeId node) const {
 
 bool ManagedMachines::is_copy(NodeId node) const {
   return labels(node).contains(owner_label) && labels(node).at(owner_label) != cluster_.name(node);
+}
+
+bool ManagedMachines::had_twin(NodeId node) const { return labels(node).contains(twin_label); }
+
+void ManagedMachines::set_had_twin(NodeId node, bool had) {
+  labels(node).erase(twin_label);
+  if (had) labels(node)[twin_label] = "";
+}
+
+bool ManagedMachines::has_twin(NodeId node) const {
+  for (NodeId other = 0; had_twin(node) && other < cluster_.size(); ++other)
+    if (is_copy(other) && labels(other).at(owner_label) == cluster_.name(node)) return true;
+  return false;
 }
 
 bool ManagedMachines::is_drill(NodeId node) const { return labels(node).contains(drill_label); }

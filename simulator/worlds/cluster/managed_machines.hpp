@@ -38,6 +38,11 @@ class ManagedMachines final : public io_sim::Watcher {
   bool is_marked_as_older(NodeId node) const;
   /// Whether the files on its disk were made for another machine.
   bool is_copy(NodeId node) const;
+  /// Whether a copy of its disk, with its machine ID, was started while that could not reach it. Either may win.
+  bool had_twin(NodeId node) const;
+  void set_had_twin(NodeId node, bool had);
+  /// Whether that copy still exists.
+  bool has_twin(NodeId node) const;
   bool is_drill(NodeId node) const;
   /// Whether its server has not followed a leader since its address changed.
   bool has_moved(NodeId node) const;
