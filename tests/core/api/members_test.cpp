@@ -10,7 +10,6 @@ namespace {
 
 using testing::ElementsAre;
 using testing::HasSubstr;
-using testing::IsEmpty;
 
 class ManagedMembers : public Api {
  protected:
@@ -48,7 +47,7 @@ TEST_F(ManagedMembers, AClientWithoutANodeIsAProblemAfterItHadTimeToStart) {
   add_member("a", false);
   add_member("server", true);
   EXPECT_EQ(first_status(), "no node");
-  EXPECT_THAT(problems(), IsEmpty());
+  EXPECT_THAT(problems(), ElementsAre());
   now.wall = now.wall + 2min;
   EXPECT_THAT(problems(), ElementsAre(AllOf(HasSubstr("member-without-node"), HasSubstr("`nomad cluster leave a`"))));
 
@@ -79,7 +78,7 @@ TEST_F(ManagedMembers, CertificatesThatTheLeaderDoesNotRenewAreOneProblem) {
   add_member("a", true);
   add_member("b", true);
   now.wall = now.wall + ttl / 2 + 1min;
-  EXPECT_THAT(problems(), IsEmpty());
+  EXPECT_THAT(problems(), ElementsAre());
   now.wall = now.wall + 1h;
   EXPECT_THAT(problems(), ElementsAre(HasSubstr("renewal-failed")));
 }

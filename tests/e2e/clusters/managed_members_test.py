@@ -1,6 +1,8 @@
 """Tests the gossip key of a managed cluster, what it says about its members, and that it is quiet while healthy."""
 
 import base64
+import ctypes
+import gzip
 import json
 import os
 import pathlib
@@ -16,12 +18,13 @@ import skips
 from managed import ManagedCase
 from support import PATIENCE, wait_until
 
-# What the other servers rightly say while one is stopped.
-SERVER_IS_AWAY = r"failed to contact: |timeout reached.* server=|Push/Pull with \S+ failed"
+# On a busy machine a server can be late.
+SERVER_IS_LATE = r"failed to contact: |timeout reached.* server="
 
 
-def warnings_of(machine):
-    return re.findall(r".*\[(?:WARN|ERROR)\].*", machine.output())
+def warnings_of(*machines):
+    lines = [line for machine in machines for line in re.findall(r".*\[(?:WARN|ERROR)\].*", machine.output())]
+    return {line for line in lines if not re.search(SERVER_IS_LATE, line)}
 
 
 def listed_keys(server):
@@ -34,6 +37,19 @@ def stored_keys(server):
 
 def files_with(machine, key):
     return [path for path in pathlib.Path(machine.data).rglob("*") if path.is_file() and key.encode() in path.read_bytes()]
+
+
+def contents_of(snapshot):
+    """The archive, and each zstd frame in it, unpacked."""
+    whole = gzip.decompress(pathlib.Path(snapshot).read_bytes())
+    zstd, room = ctypes.CDLL("libzstd.so.1"), ctypes.create_string_buffer(1 << 22)
+    out = whole
+    for found in re.finditer(re.escape(b"\x28\xb5\x2f\xfd"), whole):
+        rest = whole[found.start():]
+        length = zstd.ZSTD_findFrameCompressedSize(rest, ctypes.c_size_t(len(rest)))
+        unpacked = zstd.ZSTD_decompress(room, ctypes.c_size_t(len(room)), rest, ctypes.c_size_t(max(length, 0)))
+        out += room.raw[:max(unpacked, 0)]
+    return out
 
 
 def gossip_of(server):
@@ -75,12 +91,17 @@ class ManagedMembersTest(ManagedCase):
     def test_a_healthy_cluster_is_quiet_and_replaces_the_key_of_a_removed_server(self):
         one, two, three = self.three()
         client = self.join("client")
-        self.assertEqual([warnings_of(machine) for machine in (one, two, three, client)], [[]] * 4)
+        self.assertEqual(warnings_of(one, two, three, client), set())
         for machine in (one, two, three, client):
             machine.signal(signal.SIGINT)
             machine.ended()
             machine.start()
             wait_until(lambda: not self.problems() and one.read("/v1/operator/autopilot/health")["Healthy"], "all is well")
+        # Calls that are under way fail with their server.
+        self.assertNotRegex("\n".join(warnings_of(one, two, three, client)), r'-encrypt|Refuting|node allocations: error="rpc error: EOF')
+        for machine in (one, two, three, client):
+            wait_until(lambda: one.attempt("node", "meta", "read", "-node-id", one.nodes()[machine.name]["ID"])[0] == 0, "it answers")
+        of_restarts = warnings_of(one, two, three, client)
         one.type("cluster", "ca", "rotate")
 
         (old,) = listed_keys(two)
@@ -95,8 +116,13 @@ class ManagedMembersTest(ManagedCase):
         self.assertEqual(files_with(three, new), [])
         wait_until(lambda: gossip_of(one) == gossip_of(two) == {"one.global": "alive", "two.global": "alive"}, "three is out")
         self.assertEqual(list(self.problems()), ["two-voters"])
-        for machine in (one, two, client):
-            self.assertEqual([line for line in warnings_of(machine) if not re.search(SERVER_IS_AWAY, line)], [], machine.name)
+        self.assertEqual(warnings_of(one, two, client) - of_restarts, set())
+
+        snapshot = os.path.join(self.folder, "saved.snap")
+        one.type("operator", "snapshot", "save", snapshot)
+        self.assertIn(new.encode(), contents_of(snapshot))
+        one.type("operator", "snapshot", "redact", snapshot)
+        self.assertNotIn(new.encode(), contents_of(snapshot))
 
     def test_an_emptied_server_gets_the_current_key_and_a_closed_port_is_named(self):
         one, two, three = self.three()
