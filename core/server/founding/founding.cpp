@@ -155,13 +155,21 @@ std::vector<std::string> witnesses(const Backup& backup, const std::optional<tru
   return out;
 }
 
+std::uint64_t newest_generation(const Founder& founder, const Backup& backup) {
+  std::uint64_t newest = backup.trust.generation.number;
+  if (const auto& known = founder.credentials)
+    newest = std::max({newest, known->newest_generation, trust::Peer(known->certificate).generation.number});
+  for (const std::string& chain : founder.witnessed)
+    if (is_of_cluster({.certificate = chain}, backup)) newest = std::max(newest, trust::Peer(chain).generation.number);
+  return newest;
+}
+
 std::expected<Founded, std::string> begin_generation(const Founder& founder, Backup backup) {
   model::ClusterTrust& trust = backup.trust;
-  std::uint64_t newest = trust.generation.number;
+  const std::uint64_t newest = newest_generation(founder, backup);
   std::vector<std::string> former = std::exchange(trust.former_servers, {});
-  // This machine may know of generations, servers and revocations that came after the backup.
+  // This machine may know of servers and revocations that came after the backup.
   if (const auto& known = founder.credentials) {
-    newest = std::max({newest, known->newest_generation, trust::Peer(known->certificate).generation.number});
     for (const trust::TrustedServer& server : known->servers) former.push_back(server.rpc_address);
     for (const std::string& key_id : known->revoked)
       if (std::ranges::count(trust.revoked, key_id, &model::RevokedKey::key_id) == 0)
@@ -189,8 +197,10 @@ std::expected<Founded, std::string> found_copy(const Founder& founder, Backup ba
 }
 
 std::expected<void, std::string> try_backup(Backup backup, WallTime now) {
-  if (backup.members.empty()) return std::unexpected("it has no members");
-  Founder founder{backup.members.front(), std::string(crypto::key_bytes, '\0'), now};
+  // Only a server's row has the addresses that a founder needs.
+  const auto server = std::ranges::find(backup.members, true, &model::ClusterMember::server);
+  if (server == backup.members.end()) return std::unexpected("it has no servers");
+  Founder founder{*server, std::string(crypto::key_bytes, '\0'), now};
   founder.member.token_id.clear();
   auto founded = begin_generation(founder, std::move(backup));
   if (!founded) return std::unexpected(founded.error());

@@ -89,6 +89,20 @@ class ManagedToolsTest(ManagedCase):
         self.assertIn("nomad connection add", person.attempt("node", "status")[1])
         self.assertNotIn("nomad connection", person.attempt("node", "status", "-address", "http://127.0.0.1:4646")[1])
 
+    def test_a_backup_whose_first_member_is_a_client_passes_the_check(self) -> None:
+        def key_id(*words: str, token: str = "") -> str:
+            machine = self.machine(f"machine-{len(self.agents)}")
+            self.succeeds(machine.set_up(*words, stdin=token))
+            return str(json.loads(pathlib.Path(machine.data, "cluster/credentials.json").read_text())["KeyID"])
+
+        # Members are in the order of their random keys.
+        wait_until(lambda: key_id("init") > "8", "a server has a high key")
+        one = self.first = self.agents[-1]
+        self.ready(one.start())
+        wait_until(lambda: key_id("join", token=self.token()) < "8", "a client has a low key")
+        one.type("operator", "snapshot", "save", file := f"{self.folder}/backup.snap")
+        one.type("cluster", "restore", "-check", file)
+
     def test_a_copy_that_fails_or_hangs_is_a_problem_and_is_made_up_for_after_a_restart(self) -> None:
         script, remote = self.write("copy", COPY), pathlib.Path(self.folder, "far away")
         os.chmod(script, 0o755)
