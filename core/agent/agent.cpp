@@ -94,7 +94,7 @@ struct PartList : parts::Parts<
     parts::Wired<Settings,        Config, ServerHalf, ClientHalf, Replies>,
     parts::Wired<Views,           Config, Calls, ServerHalf, ClientHalf, Settings, Identities, Publishing>,
 
-    parts::Wired<Renewal,         Calls, Admissions, ServerHalf, Rpc>,
+    parts::Wired<Renewal,         Calls, Admissions, ServerHalf, ClientHalf, Rpc>,
     parts::Wired<Generations,     Config, Calls, ServerHalf, Admissions, Rpc>,
     parts::Wired<GossipKeys,      Config, Calls, ServerHalf, Admissions, Rpc>,
     parts::Wired<PortChecks,      Config, ServerHalf, Admissions, Rpc>,
@@ -102,7 +102,7 @@ struct PartList : parts::Parts<
     parts::Wired<OwnMachine,      Config, Calls, ClientHalf>,
     parts::Wired<Names,           Config, Calls>,
     parts::Wired<Joiner,          Config, Calls, ServerHalf, ClientHalf, Replies, Names>,
-    parts::Wired<ServerSearch,    ServerHalf, ClientHalf, Admissions, Replies, Joiner>,
+    parts::Wired<ServerSearch,    ServerHalf, ClientHalf, Admissions, Replies, Joiner, Rpc>,
     parts::Wired<ConsulPresence,  Config, Rng, Calls>,
     parts::Wired<ConsulSearch,    Config, Calls, ServerHalf, Joiner, ConsulPresence>,
     parts::Wired<Lifecycle,       Config, ServerHalf, ClientHalf, ConsulPresence>> {

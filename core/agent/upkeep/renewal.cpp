@@ -39,6 +39,13 @@ bool Renewal::settle(Turn& turn) {
 std::optional<Address> Renewal::next_other_server() {
   if (server_ == nullptr || !*server_ || (*server_)->has_caught_up()) return std::nullopt;
   const trust::Credentials& own = *admissions_.own();
+  // If all those have moved, only the client can know one, from the leader's hint. It is asked every other time.
+  if (!std::exchange(asked_clients_server_, false) && *client_)
+    if (const std::vector<std::string> known = (*client_)->status().servers;
+        !known.empty() && std::ranges::count(own.servers, known.front(), &trust::TrustedServer::rpc_address) == 0) {
+      asked_clients_server_ = true;
+      return Address::parse(known.front());
+    }
   for (std::size_t left = own.servers.size(); left > 0; --left)
     if (const auto& server = own.servers[servers_asked_++ % own.servers.size()]; server.key_id != own.key_id)
       return Address::parse(server.rpc_address);

@@ -4,6 +4,7 @@
 // the others directly, because it may need its new credentials in order to join them.
 #pragma once
 
+#include "core/agent/halves/client_half.hpp"
 #include "core/agent/rpc/rpc.hpp"
 
 namespace core::agent {
@@ -11,8 +12,8 @@ namespace core::agent {
 class Renewal {
  public:
   Renewal(Calls& calls, Admissions& admissions) : calls_(calls), admissions_(admissions) {}
-  Renewal(Calls& calls, Admissions& admissions, const ServerHalf& server, Rpc& rpc)
-      : calls_(calls), admissions_(admissions), server_(&server), rpc_(&rpc) {}
+  Renewal(Calls& calls, Admissions& admissions, const ServerHalf& server, const ClientHalf& client, Rpc& rpc)
+      : calls_(calls), admissions_(admissions), server_(&server), client_(&client), rpc_(&rpc) {}
 
   using Hooks = parts::Hooks<parts::Timer, parts::Settle, parts::Metrics, Started, world::Reloaded>;
   void on(Turn& turn, const Started& /*started*/);
@@ -34,7 +35,9 @@ class Renewal {
   Calls::Owner calls_;
   Admissions& admissions_;
   const ServerHalf* server_ = nullptr;
+  const ClientHalf* client_ = nullptr;
   Rpc* rpc_ = nullptr;
+  bool asked_clients_server_ = false;  // the last time
   std::size_t servers_asked_ = 0;
   Question question_ = Question::current;
   Duration pause_{};
