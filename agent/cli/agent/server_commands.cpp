@@ -93,6 +93,8 @@ int server_join(Call& call) {
   auto answer = call.api().put(path);
   if (!answer) return call.fail("Error joining: " + answer.error().text);
   if (const auto error = text(*answer, "error"); !error.empty()) {
+    if (const auto joined = number(*answer, "num_joined"); joined > 0)
+      call.output(fmt::format("Joined {} servers, but not all", joined));
     return call.fail("Error joining: failed joining: " + error);
   }
   call.output(fmt::format("Joined {} servers successfully", number(*answer, "num_joined")));

@@ -230,7 +230,10 @@ Done Machine::store(const core::trust::Credentials& credentials, const std::stri
     if (Done used = folder ? connections.use(connection_name()) : std::unexpected(folder.error()); !used) return used;
     call_.output(fmt::format("Wrote {} (the CLI's current connection, with a management token)", *folder));
   }
-  if (Done recorded = record_machine(); !recorded) return recorded;
+  // A new record would take an address that the machine has lost for a NAT's, and so hide the problem.
+  const auto& start = config_.managed_start;
+  const bool is_stale = start != nullptr && start->refusal.empty() && start->lacks_ip && start->ip.ip_text() == ip_;
+  if (Done recorded = is_stale ? Done() : record_machine(); !recorded) return recorded;
   auto files = core::trust::files_of(credentials);
   if (credentials.server) files.insert(files.begin(), {core::trust::gossip_key_file, gossip_key});
   for (const auto& [file, bytes] : files)

@@ -75,7 +75,7 @@ bool RaftLink::may_deliver(Turn& turn, const wire::rpc::RaftCarried& carried) {
   if (withheld_.add(turn.now.instant))
     turn.log(world::LogLevel::warn, "nomad.raft",
              "withholding votes: this server has moved, and votes once a leader or every other voter has checked its "
-             "log. If a voter is gone for good, run `nomad cluster recover` on a server that has not moved",
+             "log. If a voter is gone for good, run `nomad cluster recover` on the server with the newest state",
              {{"from", own->address}, {"to", config_.rpc_advertise.text()}});
   return false;
 }
