@@ -134,25 +134,28 @@ std::optional<core::server::Backup> ClusterCommands::own_backup(NodeId node) con
 }
 
 // The real command tells a drill's leader from its own cluster's by the CA.
-void ClusterCommands::unless_led(NodeId node, Addresses witnesses, const Done& then) {
-  if (witnesses.empty()) return then(true);
+void ClusterCommands::unless_led(NodeId node, Addresses witnesses, Chains chains, const Witnessed& then) {
+  if (witnesses.empty()) return then(std::move(chains));
   const auto witness = scene_.machines.reached(node, core::Address::parse(witnesses.front()).value());
   witnesses.erase(witnesses.begin());
+  if (witness && scene_.world.is_up(*witness)) chains.push_back(scene_.world.certificate(*witness));
   const auto answered = [=, this](std::uint16_t status, const std::string& leader) {
     if (status != 200 || boost::json::parse(leader).as_string().empty() || scene_.machines.is_drill(*witness))
-      return unless_led(node, witnesses, then);
+      return unless_led(node, witnesses, chains, then);
     scene_.tell(fmt::format("the recovery on {} is refused, because {} has a leader", scene_.cluster.name(node),
                             scene_.cluster.name(*witness)));
     scene_.coverage.reached("a recovery was refused because of a leader");
-    then(false);
+    then(std::nullopt);
   };
   scene_.ask(witness, "GET", "/v1/status/leader", "", witness_timeout, answered);
 }
 
-bool ClusterCommands::take_over(NodeId node, core::server::Backup backup, const char* command) {
+bool ClusterCommands::take_over(NodeId node, core::server::Backup backup, Chains chains, const char* command) {
   const std::string source =
       fmt::format("index {} of {}", backup.index, core::trust::generation_name(backup.trust.generation));
-  const auto founded = core::server::begin_generation(founder_of(node), std::move(backup));
+  core::server::Founder founder = founder_of(node);
+  founder.witnessed = std::move(chains);
+  const auto founded = core::server::begin_generation(founder, std::move(backup));
   scene_.tell(fmt::format("`cluster {}` on {}, from {}: {}", command, scene_.cluster.name(node), source,
                           founded ? core::trust::generation_name(founded->generation) : founded.error()));
   if (founded) {
@@ -167,29 +170,30 @@ bool ClusterCommands::take_over(NodeId node, core::server::Backup backup, const 
 void ClusterCommands::recover(NodeId node, const Done& done) {
   const auto before = own_backup(node);
   if (!before) return done(false);
-  unless_led(node, core::server::witnesses(*before, scene_.machines.credentials(node)), [=, this](bool may) {
-    if (!may || scene_.machines.is_copy(node) || scene_.machines.is_drill(node) || !own_backup(node))
-      return done(false);
-    scene_.world.kill(node);
-    const bool has_succeeded = take_over(node, own_backup(node).value(), "recover");
-    if (has_succeeded) scene_.coverage.reached("a cluster was recovered from a survivor");
-    done(has_succeeded);
-  });
+  unless_led(node, core::server::witnesses(*before, scene_.machines.credentials(node)), {},
+             [=, this](const std::optional<Chains>& chains) {
+               if (!chains || scene_.machines.is_copy(node) || scene_.machines.is_drill(node) || !own_backup(node))
+                 return done(false);
+               scene_.world.kill(node);
+               const bool has_succeeded = take_over(node, own_backup(node).value(), *chains, "recover");
+               if (has_succeeded) scene_.coverage.reached("a cluster was recovered from a survivor");
+               done(has_succeeded);
+             });
 }
 
 void ClusterCommands::restore(NodeId node, const std::string& archive, bool reinstalls, const Done& done) {
   const auto backup = std::make_shared<core::server::Backup>(core::server::open_backup(archive, now_on(node)).value());
   const auto credentials = reinstalls ? std::nullopt : scene_.machines.credentials(node);
   if (credentials && !core::server::is_of_cluster(*credentials, *backup)) return done(false);
-  unless_led(node, core::server::witnesses(*backup, credentials), [=, this](bool may) {
-    if (!may || scene_.machines.is_copy(node) || scene_.machines.is_drill(node)) return done(false);
+  unless_led(node, core::server::witnesses(*backup, credentials), {}, [=, this](const std::optional<Chains>& chains) {
+    if (!chains || scene_.machines.is_copy(node) || scene_.machines.is_drill(node)) return done(false);
     scene_.world.kill(node);
     if (reinstalls) {
       scene_.tell(fmt::format("{} is installed anew", scene_.cluster.name(node)));
       scene_.world.reformat(node);
       scene_.cluster.note_replaced(node);
     }
-    const bool has_succeeded = take_over(node, std::move(*backup), "restore");
+    const bool has_succeeded = take_over(node, std::move(*backup), *chains, "restore");
     if (has_succeeded) scene_.coverage.reached("a cluster was restored from a backup");
     done(has_succeeded);
   });

@@ -34,6 +34,9 @@ class ClusterCommands {
 
  private:
   using Addresses = std::vector<std::string>;
+  using Chains = std::vector<std::string>;
+  /// Gets the certificates of the witnesses that run, or nothing if one has a leader.
+  using Witnessed = std::function<void(const std::optional<Chains>&)>;
 
   core::WallTime now_on(NodeId node) const { return scene_.world.clock_reading(node).wall; }
   boost::json::object join_request(NodeId node, const std::string& secret);
@@ -41,8 +44,8 @@ class ClusterCommands {
   void join_at(NodeId node, const std::string& secret, Addresses addresses, const Done& done);
   void remove_member(const std::string& name, std::optional<NodeId> server, TrueTime until, const Done& done);
   std::optional<core::server::Backup> own_backup(NodeId node) const;
-  void unless_led(NodeId node, Addresses witnesses, const Done& then);
-  bool take_over(NodeId node, core::server::Backup backup, const char* command);
+  void unless_led(NodeId node, Addresses witnesses, Chains chains, const Witnessed& then);
+  bool take_over(NodeId node, core::server::Backup backup, Chains chains, const char* command);
 
   ManagedScene& scene_;
   std::uint64_t foundings_ = 0;

@@ -74,7 +74,8 @@ std::string ReturnRule::find_why_out(NodeId node, NodeId leader) const {
     if (row == nullptr || row->status != core::model::NodeStatus::ready) return "its node is not ready";
     if (row->http_addr != at(io_sim::World::http_port)) return "its node has the address " + row->http_addr;
   }
-  if (agent->server() == nullptr) return "";
+  if (agent->server() == nullptr)
+    return member->server && !scene_.machines.is_superseded(node) ? "its server does not run" : "";
   const core::server::Server* const server = scene_.cluster.server(node);
   if (server == nullptr) return "its server runs another generation";
   const core::raft::Server* const peer = leading.raft()->configuration().find(server->id());
