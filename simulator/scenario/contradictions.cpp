@@ -94,6 +94,7 @@ class Contradictions {
     each_selector(entry.action,
                   [&](const Selector& selector) { named_only &= selector.kind == Selector::Kind::named; });
     if (is_one_of<Start, Join, Resume>(entry.action) && !named_only) return down_.clear();
+    if (is_one_of<ClusterRecover, ClusterRestore>(entry.action)) return down_.clear();
     each_selector(entry.action, [&](const Selector& selector) {
       if (selector.kind != Selector::Kind::named || scenario_.sets.contains(selector.name)) return;
       node(entry, selector.name, now);
