@@ -180,13 +180,14 @@ std::expected<std::string, ApiError> Api::call(std::string_view method, std::str
   }
   http.on_chunk = std::move(on_chunk);
   auto answer = send(http);
+  const std::string of_servers = servers() != nullptr && (!answer || answer->status == 500) ? servers()->advice() : "";
   if (!answer) {
-    return std::unexpected(
-        ApiError{0, fmt::format("{} \"{}\": {}{}", spoken(method), http.url, answer.error(), options_.advice)});
+    return std::unexpected(ApiError{
+        0, fmt::format("{} \"{}\": {}{}", spoken(method), http.url, answer.error(), options_.advice + of_servers)});
   }
   if (answer->status != 200 && std::find(statuses.begin(), statuses.end(), answer->status) == statuses.end()) {
     const auto why = fmt::format("Unexpected response code: {} ({}){}", answer->status, trimmed(answer->body),
-                                 answer->status == 400 ? options_.advice : "");
+                                 answer->status == 400 ? options_.advice : of_servers);
     return std::unexpected(ApiError{answer->status, why, std::move(answer->body)});
   }
   if (query.contains("per_page")) next_token_ = answer->headers["x-nomad-nexttoken"];

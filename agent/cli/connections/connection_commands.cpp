@@ -3,9 +3,11 @@
 
 #include "agent/cli/call.hpp"
 #include "agent/cli/connections/connections.hpp"
+#include "agent/cli/connections/server_list.hpp"
 #include "agent/cli/files.hpp"
 #include "agent/cli/output/columns.hpp"
 #include "agent/cli/setup/certificates.hpp"
+#include "core/base/text.hpp"
 
 namespace agent::cli {
 namespace {
@@ -194,6 +196,8 @@ int connection_env(Call& call) {
     if (!value.empty()) set[name] = value;
     lines += value.empty() ? fmt::format("unset {};\n", name) : fmt::format("export {}={};\n", name, shell_word(value));
   }
+  if (const std::string advice = options.servers ? options.servers->advice() : ""; !advice.empty())
+    call.warn("Warning: " + std::string(core::base::trimmed(advice)));
   if (call.wants_format()) return call.print_formatted(set);
   call.io().out(lines);
   return 0;

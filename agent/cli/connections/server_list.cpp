@@ -101,11 +101,14 @@ void ServerList::choose(const Streams& io) {
   chosen_ = candidates.front();
   if (!loopback_.empty()) candidates.insert(candidates.begin(), loopback_);
   bool has_answer = false;
+  bool has_leader = false;
+  std::vector<std::string> silent;
   for (const std::string& one : candidates) {
     auto answer = io.http({.url = one + (one.ends_with('/') ? "" : "/") + "v1/cluster/ca?stale",
                            .tls = tls_,
                            .timeout = server_probe_timeout});
     if (one == loopback_) loopback_answers_ = answer.has_value();
+    if (!answer && one != loopback_) silent.push_back(one.substr(server_scheme.size()));
     if (!answer) continue;
     // Without a leader, any server that runs can still answer stale reads.
     if (!std::exchange(has_answer, true)) chosen_ = one;
@@ -113,9 +116,28 @@ void ServerList::choose(const Streams& io) {
     if (!is_unmanaged && (answer->status != 200 || answer->headers["x-nomad-knownleader"] == "false")) continue;
     chosen_ = one;
     learn(io, one, parse_json(answer->body).value_or(Json()));
+    has_leader = true;
     break;
   }
+  advice_ = has_leader || (!servers_ && loopback_.empty()) ? "" : advice_for(has_answer, silent);
   confirmed_at_ = io.now();
+}
+
+std::string ServerList::advice_for(bool has_answer, const std::vector<std::string>& silent) const {
+  if (!has_answer)
+    return fmt::format(
+        "\n\nNo server answers at {}. If they have moved, or the cluster was restored elsewhere, write\n"
+        "https://IP:4646 into {}{}.",
+        fmt::join(silent, ", "), folder_, servers_file);
+  return fmt::format(
+      "\n\nThe cluster has no leader{}{}. Start the servers that are down, and check their network.\n"
+      "If most of them are gone for good, run `nomad cluster recover` on one that has survived.",
+      silent.empty() ? "" : ", and no server answers at ", fmt::join(silent, ", "));
+}
+
+std::string ServerList::advice() {
+  const std::lock_guard lock(mutex_);
+  return advice_;
 }
 
 void ServerList::learn(const Streams& io, const std::string& from, const Json& cluster) {

@@ -34,9 +34,12 @@ class ServerList {
   void pass_on(const Streams& io, Connection& copy);
   /// Call it after each request. After a failure, the next request chooses again.
   void note_result(const Streams& io, bool succeeded);
+  /// A paragraph to follow an error, if the last choice found no server with a leader. Otherwise empty.
+  std::string advice();
 
  private:
   void choose(const Streams& io);
+  std::string advice_for(bool has_answer, const std::vector<std::string>& silent) const;
   void learn(const Streams& io, const std::string& from, const Json& cluster);
 
   const Connection connection_;
@@ -47,6 +50,7 @@ class ServerList {
   std::optional<std::vector<std::string>> servers_;  // the last that answered is first; unset until one has answered
   std::string authorities_;                          // PEM; empty until they are learned
   std::string chosen_;
+  std::string advice_;
   bool loopback_answers_ = false;
   std::optional<std::int64_t> confirmed_at_;
 };
