@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include <algorithm>
+#include <array>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include "core/describe/json.hpp"
@@ -12,6 +13,8 @@ namespace {
 
 std::string in_folder(const char* file) { return fmt::format("{}/{}", folder, file); }
 std::string superseded_path() { return fmt::format("server/{}", superseded_file); }
+// Written by server::CommitWitness. With one of the other two files, an operator has accepted the copy.
+constexpr std::array older_copy_paths{"server/raft/older-copy", "server/raft/peers.json", "server/raft/recovery.json"};
 
 std::optional<std::string> file_of(const MachineFacts& facts, const std::string& path) {
   const auto found = facts.files.find(path);
@@ -97,7 +100,7 @@ std::string evidence_of_original(const Start& start, std::uint16_t http_port, co
 
 std::vector<std::string> start_files() {
   return {in_folder(credentials_file), in_folder(gossip_key_file), in_folder(machine_file), in_folder(copy_file),
-          superseded_path()};
+          superseded_path(),           older_copy_paths[0],        older_copy_paths[1],     older_copy_paths[2]};
 }
 
 std::string copy_refusal(const std::string& name, const std::string& evidence) {
@@ -115,6 +118,9 @@ std::expected<Start, std::string> decide_start(const Address& configured, const 
   out.credentials = std::move(*credentials);
   if (const auto why = file_of(facts, superseded_path()); why && out.credentials.server)
     out.superseded = reason_in(*why, "it has met a newer or a rival generation of the cluster");
+  const auto exists = [&](const char* path) { return facts.files.contains(path); };
+  if (out.superseded.empty() && exists(older_copy_paths[0]) && std::ranges::count_if(older_copy_paths, exists) == 1)
+    out.superseded = "its data is an older copy, which does not match the leader's log";
   out.runs_server = out.credentials.server && out.superseded.empty();
 
   const auto found = stored_record(facts);

@@ -130,5 +130,12 @@ TEST_F(MemberStart, ASupersededServerRunsOnlyItsClient) {
   EXPECT_NE(start.superseded, "");
 }
 
+TEST_F(MemberStart, AnOlderCopyOfAServerRunsOnlyItsClientUnlessAnOperatorAcceptsIt) {
+  facts.files["server/raft/older-copy"] = "";
+  EXPECT_FALSE(boot({"10.0.0.5/24"}).runs_server);
+  facts.files["server/raft/peers.json"] = "[]";
+  EXPECT_TRUE(boot({"10.0.0.5/24"}).runs_server);
+}
+
 }  // namespace
 }  // namespace core::trust
