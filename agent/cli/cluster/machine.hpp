@@ -43,6 +43,8 @@ class Machine {
   // moving.cpp
   /// Makes this disk the same member on this machine, at the address of -advertise or else its present one.
   Done move();
+  /// For a recovery: lets -advertise give a member another address, and fails if it has lost its own without one.
+  Done take_address();
   /// Call before joining. If the disk is a copy and -name is new, deletes all that makes it the original. `peer` is a
   /// server that has answered.
   Done forget_original(const core::Address& peer);

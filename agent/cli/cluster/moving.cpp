@@ -105,6 +105,17 @@ Done Machine::move() {
   return record_machine();
 }
 
+// store() writes the address into the configuration.
+Done Machine::take_address() {
+  const std::shared_ptr<const core::trust::Start> start = config_.managed_start;
+  if (start == nullptr) return {};
+  if (ip_.empty() && start->lacks_ip)
+    return std::unexpected(
+        fmt::format("no interface has the address {}; give the new one with -advertise", start->ip.ip_text()));
+  if (!ip_.empty()) config_.advertise.rpc = ip_;
+  return {};
+}
+
 Done Machine::forget_original(const core::Address& peer) {
   const std::shared_ptr<const core::trust::Start> start = config_.managed_start;
   if (start == nullptr) return {};

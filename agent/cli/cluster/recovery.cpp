@@ -8,6 +8,8 @@
 #include "core/server/founding/stored_state.hpp"
 #include "core/trust/authority.hpp"
 #include "core/trust/generation.hpp"
+#include "core/trust/start.hpp"
+#include "io-real/net/http/peer_chain.hpp"
 
 namespace agent::cli::cluster {
 namespace {
@@ -57,8 +59,15 @@ bool has_own_leader(Api& api, const Backup& backup) {
   });
 }
 
-Done require_no_leader(Call& call, const Machine& machine, const Backup& backup) {
+// Fails if an agent of the cluster has a leader. Returns the certificates of those that run.
+std::expected<std::vector<std::string>, std::string> ask_witnesses(Call& call, const Machine& machine,
+                                                                   const Backup& backup) {
+  std::vector<std::string> chains;
   for (const std::string& address : core::server::witnesses(backup, machine.credentials())) {
+    const auto parsed = core::Address::parse(address);
+    std::string chain = parsed ? io_real::net::http::peer_chain(*parsed) : "";
+    if (chain.empty()) continue;
+    chains.push_back(std::move(chain));
     // Nothing secret is sent, and the answer can only prevent the recovery.
     Api api(call.io(),
             {.address = "https://" + address, .tls = {.skip_verify = true}, .patience = std::chrono::seconds(2)});
@@ -69,14 +78,59 @@ Done require_no_leader(Call& call, const Machine& machine, const Backup& backup)
           "-new-cluster`",
           address));
   }
-  return {};
+  return chains;
+}
+
+// Changes nothing but for creating a key.
+std::expected<core::server::Founder, std::string> prepare_founder(Call& call, Machine& machine, const Backup& backup) {
+  auto chains = ask_witnesses(call, machine, backup);
+  const Done has_address = chains ? machine.take_address() : std::unexpected(chains.error());
+  auto founder = has_address ? founder_of(call, machine) : std::unexpected(has_address.error());
+  if (founder) founder->witnessed = std::move(*chains);
+  return founder;
+}
+
+// Returns what the restored cluster would lack, or "".
+std::string loss_by_restore(const Machine& machine, const core::server::Founder& founder, const Backup& backup) {
+  const auto own = read_own_state(machine);
+  if (!own) return "this machine's own state may be newer than the backup, but cannot be compared: " + own.error();
+  if (core::server::is_newer_than(*own, backup))
+    return fmt::format(
+        "this machine's own state is newer than the backup (index {} against {}). The restored cluster lacks\n"
+        "what was written since. To keep that, use `nomad cluster recover` instead.",
+        own->index(), backup.index);
+  const std::uint64_t newest = core::server::newest_generation(founder, backup);
+  if (newest == backup.trust.generation.number) return "";
+  return fmt::format(
+      "the cluster has reached generation {} since this backup. The restored cluster lacks what was written there,\n"
+      "and its servers will stop. If one of them has survived, use `nomad cluster recover` there instead.",
+      newest);
+}
+
+// Only a server that this machine's CA verifies is believed. Without an answer, the agent finds out later.
+bool is_former_member(Call& call, const Machine& machine) {
+  const core::trust::Credentials& own = *machine.credentials();
+  for (const core::trust::TrustedServer& server : own.servers) {
+    if (server.key_id == own.key_id) continue;
+    Api api(call.io(), {.address = "https://" + server.http_address,
+                        .tls = {.ca_file = machine.path(core::trust::authorities_file),
+                                .server_name = core::trust::role_name(true, own.region)},
+                        .patience = std::chrono::seconds(2)});
+    if (const auto found = api.get("/v1/cluster/credentials/" + own.key_id); found || found.error().status == 404)
+      return !found;
+  }
+  return false;
 }
 
 // Requires a stopped agent.
 Done take_over(Call& call, Machine& machine, const core::server::Founder& founder, Backup backup, const char* command) {
   std::vector<std::string> others;
-  for (const core::model::ClusterMember& member : backup.members)
-    if (member.server && member.name != founder.member.name) others.push_back(member.name);
+  for (const core::model::ClusterMember& member : backup.members) {
+    const bool is_replaced = core::server::replaces(founder, member);
+    if (member.server && !is_replaced) others.push_back(member.name);
+    if (is_replaced && member.key_id != founder.member.key_id)
+      call.output(fmt::format("This machine takes the place of {}, whose key is revoked", member.name));
+  }
   auto founded = core::server::begin_generation(founder, std::move(backup));
   if (!founded) return std::unexpected(founded.error());
   const std::string generation = core::trust::generation_name(founded->generation);
@@ -140,19 +194,11 @@ int restore(Call& call) {
   if (machine.credentials() && !core::server::is_of_cluster(*machine.credentials(), *backup))
     return call.fail("Error: " + path +
                      " is from another cluster than this machine; to use it anyway, run `nomad cluster reset` first");
-  if (const Done alone = require_no_leader(call, machine, *backup); !alone) return exit_code(call, alone);
-  if (const auto own = read_own_state(machine); !own || core::server::is_newer_than(*own, *backup)) {
-    const std::string warning =
-        own ? fmt::format(
-                  "Warning: this machine's own state is newer than the backup (index {} against {}). The "
-                  "restored cluster lacks\nwhat was written since. To keep that, use `nomad cluster recover` "
-                  "instead.",
-                  own->index(), backup->index)
-            : "Warning: this machine's own state may be newer than the backup, but cannot be compared: " + own.error();
-    if (const auto code = stopped_by_operator(call, is_confirmed, warning)) return *code;
-  }
-  const auto founder = founder_of(call, machine);
-  const Done stopped = founder ? machine.stop() : std::unexpected(founder.error());
+  const auto founder = prepare_founder(call, machine, *backup);
+  if (!founder) return call.fail("Error: " + founder.error());
+  if (const std::string loss = loss_by_restore(machine, *founder, *backup); !loss.empty())
+    if (const auto code = stopped_by_operator(call, is_confirmed, "Warning: " + loss)) return *code;
+  const Done stopped = machine.stop();
   return exit_code(call, stopped ? take_over(call, machine, *founder, std::move(*backup), "restore") : stopped);
 }
 
@@ -164,16 +210,15 @@ int recover(Call& call) {
   if (const Done read = machine.read(); !read) return exit_code(call, read);
   if (!machine.credentials()) return call.fail("Error: this machine is not in a managed cluster");
   auto own = own_state_as_backup(call, machine);
-  if (const Done alone = own ? require_no_leader(call, machine, *own) : std::unexpected(own.error()); !alone)
-    return exit_code(call, alone);
+  const auto founder = own ? prepare_founder(call, machine, *own) : std::unexpected(own.error());
+  if (!founder) return call.fail("Error: " + founder.error());
   if (const auto code = stopped_by_operator(
           call, is_confirmed,
           fmt::format("This machine's state ({}) becomes the cluster's.\nWrites that reached only other servers are "
                       "lost. If several have survived, use the one with the highest index.",
                       summary_of(*own))))
     return *code;
-  const auto founder = founder_of(call, machine);
-  const Done stopped = founder ? machine.stop() : std::unexpected(founder.error());
+  const Done stopped = machine.stop();
   // The agent may have written more until it stopped.
   own = stopped ? own_state_as_backup(call, machine) : std::unexpected(stopped.error());
   return exit_code(call,
@@ -188,7 +233,12 @@ int rejoin(Call& call) {
   if (const Done read = machine.read(); !read) return exit_code(call, read);
   if (!machine.credentials() || !machine.credentials()->server)
     return call.fail("Error: this machine is not a server of a managed cluster");
-  const bool is_superseded = file_exists({}, machine.server_dir() + '/' + core::trust::superseded_file);
+  if (is_former_member(call, machine))
+    return call.fail(
+        "Error: this machine is no member of the cluster any more. Run `nomad cluster reset`, which deletes its state, "
+        "and then `nomad cluster join -server`");
+  const auto& start = machine.config().managed_start;
+  const bool is_superseded = start != nullptr && !start->superseded.empty();
   if (!is_confirmed && !is_superseded && file_exists({}, machine.server_dir()))
     if (const auto code = refused(call,
                                   "This server has not met a newer generation of the cluster, so the others may need "

@@ -25,6 +25,8 @@ void ServerSearch::on(Turn& turn, const Routed<api::TakeServerHint>& routed) {
   const auto address = trust::read_server_hint(*admissions_.own(), routed.what.hint);
   if (!address) return answer(api::failure(403, "the hint is not signed by this cluster's CA"));
   hinted_ = address;
+  // The sender may be the leader of an older generation, which stops when it sees this machine's certificate.
+  if (admissions_.certified().number != 0) rpc_.open(turn, *address);
   if (lost_at_ && client_->status().last_heartbeat <= *lost_at_) add_servers(turn);
   answer({});
 }

@@ -6,14 +6,15 @@
 #pragma once
 
 #include "core/agent/discovery/joiner.hpp"
-#include "core/agent/rpc/admissions.hpp"
+#include "core/agent/rpc/rpc.hpp"
 
 namespace core::agent {
 
 class ServerSearch {
  public:
-  ServerSearch(ServerHalf& server, ClientHalf& client, Admissions& admissions, Replies& replies, Joiner& joiner)
-      : server_(server), client_(client), admissions_(admissions), replies_(replies), joiner_(joiner) {}
+  ServerSearch(ServerHalf& server, ClientHalf& client, Admissions& admissions, Replies& replies, Joiner& joiner,
+               Rpc& rpc)
+      : server_(server), client_(client), admissions_(admissions), replies_(replies), joiner_(joiner), rpc_(rpc) {}
 
   using Hooks = parts::Hooks<parts::Timer, parts::Settle, Started, NoServerAnswers, Routed<api::TakeServerHint>>;
   void on(Turn& turn, const Started&) { join_servers(turn); }
@@ -32,6 +33,7 @@ class ServerSearch {
   Admissions& admissions_;
   Replies& replies_;
   Joiner& joiner_;
+  Rpc& rpc_;
   Instant join_at_ = Instant::never();
   bool is_joining_ = false;
   Instant warn_at_{};

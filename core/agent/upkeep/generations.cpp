@@ -31,8 +31,8 @@ void Generations::on(Turn& turn, const Started& /*started*/) {
     turn.notify(WarningChanged{model::machine_warning::superseded, config_.superseded});
   }
   if (!server_ || !admissions_.own()) return;
-  for (const trust::TrustedServer& server : admissions_.own()->servers)
-    if (server.key_id != admissions_.own()->key_id) dial(turn, server.rpc_address);
+  // If this server has moved, its successor may have its old address.
+  for (const trust::TrustedServer& server : admissions_.own()->servers) dial(turn, server.rpc_address);
 }
 
 bool Generations::settle(Turn& turn) {

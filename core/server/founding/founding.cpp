@@ -19,6 +19,8 @@ namespace {
 
 // Clients and blocking queries have seen indexes that the backup lacks, and must not take new writes for those.
 constexpr std::uint64_t indexes_left_to_lost_writes = 10'000'000;
+// They have seen still higher ones if something was restored since the backup, so each generation has its own range.
+constexpr std::uint64_t indexes_per_generation = 1'000'000'000;
 constexpr std::size_t max_witness_clients = 5;
 
 std::string founding_secret(const Founder& founder, std::string_view purpose) {
@@ -73,7 +75,7 @@ std::expected<Founded, std::string> found_on(const Founder& founder, Backup back
     const bool is_revoked = std::ranges::count(trust.revoked, other.key_id, &model::RevokedKey::key_id) != 0;
     if (other.key_id == own.key_id)
       commands.emplace_back(removal_of_token(other, founder.now));
-    else if (other.name == own.name || is_revoked)
+    else if (replaces(founder, other) || is_revoked)
       commands.emplace_back(state::RemoveMember{other.key_id});
   }
   commands.emplace_back(state::AddMember{own, token, founder.now});
@@ -81,8 +83,9 @@ std::expected<Founded, std::string> found_on(const Founder& founder, Backup back
     commands.emplace_back(std::move(purge));
 
   built.raise_level({known_level(0), NOMAD_VERSION});
+  const std::uint64_t first_index = trust.generation.number * indexes_per_generation;
   for (const state::Command& command : commands)
-    if (state::Applied applied = built.apply(built.log_index() + 1, command); !applied.error.empty())
+    if (auto applied = built.apply(std::max(built.log_index() + 1, first_index), command); !applied.error.empty())
       return std::unexpected(std::move(applied.error));
   const std::string server_id = founding_uuid(founder, "server");
   Founded out{trust::credentials_of(built, own),
@@ -96,6 +99,13 @@ std::expected<Founded, std::string> found_on(const Founder& founder, Backup back
 }
 
 }  // namespace
+
+// A member that recovers may merely have swapped addresses with another one.
+bool replaces(const Founder& founder, const model::ClusterMember& other) {
+  const model::ClusterMember& own = founder.member;
+  return other.key_id == own.key_id || other.name == own.name ||
+         (!founder.credentials && other.server && other.rpc_address == own.rpc_address);
+}
 
 std::expected<Founded, std::string> found_cluster(const Founder& founder, model::ClusterTrust settings) {
   trust::add_authority(settings, founding_secret(founder, "authority"), founder.now);

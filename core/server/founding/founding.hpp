@@ -28,6 +28,7 @@ struct Founder {
   WallTime now;
   std::optional<trust::Credentials> credentials{};  // that it has stored
   std::string node_id{};                            // that its client has stored
+  std::vector<std::string> witnessed{};             // the certificate chains that the agents at witnesses() have shown
 };
 
 struct Founded {
@@ -59,7 +60,11 @@ inline bool is_newer_than(const state::State& own, const Backup& backup) { retur
 /// that have moved.
 std::vector<std::string> witnesses(const Backup& backup, const std::optional<trust::Credentials>& credentials);
 
-/// Continues the backup's cluster. The founder takes the place of any member with its name or key.
+/// The highest generation of the backup's cluster that the founder knows of. The new one is the next.
+std::uint64_t newest_generation(const Founder& founder, const Backup& backup);
+/// Whether the founder takes this member's place: it has its key or name, or is a new machine at its address.
+bool replaces(const Founder& founder, const model::ClusterMember& other);
+/// Continues the backup's cluster.
 std::expected<Founded, std::string> begin_generation(const Founder& founder, Backup backup);
 /// Creates a cluster with the backup's jobs and data, but with its own CA and no other member. The two never meet.
 std::expected<Founded, std::string> found_copy(const Founder& founder, Backup backup);

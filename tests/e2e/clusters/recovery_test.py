@@ -83,8 +83,48 @@ class RecoveryTest(ManagedCase):
             server.start()
         for server in (two, three):
             self.is_superseded(server, "newer")
+        self.fails(two.attempt("cluster", "rejoin", "-config-dir", two.config), "no member of the cluster")
         self.rejoin(three)
         self.voters(2)
+
+    def test_an_only_server_that_returns_at_another_address_meets_its_successor_at_its_old_one(self):
+        one = self.init()
+        backup = self.backup()
+        one.crash()
+        self.first = self.machine("new")
+        self.first.ip, one.ip = one.ip, "127.0.0.31"
+        self.assertIn("takes the place of one", self.succeeds(self.first.set_up("restore", backup)))
+        self.ready(self.first.start())
+        self.assertEqual([member["Name"] for member in self.first.read("/v1/cluster/members")], ["new"])
+        self.succeeds(one.set_up("move"))
+        self.is_superseded(one.start(), "newer")
+
+    def test_a_second_restore_of_one_backup_outranks_the_generation_that_the_clients_have(self):
+        self.init()
+        client, backup = self.join("client"), self.backup()
+        for number in (1, 2):
+            self.first.crash()
+            self.first = self.machine(f"new-{number}")
+            printed = self.succeeds(self.first.set_up("restore", backup))
+            self.assertIn(f"only server of generation {number}", printed)
+            self.assertEqual("has reached generation 1" in printed, number == 2)
+            self.ready(self.first.start())
+            authority = self.first.type("cluster", "ca", "show")
+            wait_until(lambda n=number, ca=authority: f"generation {n}" in str(client.served(ca)["subject"]),
+                       "the client has come over", 2 * support.PATIENCE)
+
+    def test_a_survivor_without_a_quorum_is_told_to_recover_and_may_take_another_address(self):
+        one, two, three = self.three()
+        for server in (two, three):
+            server.crash()
+        wait_until(lambda: "nomad cluster recover" in one.attempt("operator", "problems")[1], "the error has advice")
+        self.assertIn("no server answers at 127.0.0.1", one.attempt("job", "status")[1])
+        one.crash()
+        self.assertIn("No server answers", one.type("connection", "env"))
+        one.ip = "127.0.0.31"
+        self.succeeds(one.set_up("recover"))
+        self.ready(one.start())
+        self.assertEqual(one.read("/v1/status/peers"), ["127.0.0.31:4647"])
 
     def test_rivals_both_stop_until_an_operator_chooses(self):
         one, two, three = self.three()
