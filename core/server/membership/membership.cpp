@@ -69,6 +69,8 @@ gossip::Config gossip_config(const Config& config, std::map<std::string, std::st
   out.advertise = config.serf_advertise;
   out.tags = std::move(tags);
   out.profile = config.lan_gossip ? gossip::Profile::lan() : gossip::Profile::wan();
+  // A managed cluster gives each name to one machine, so a server that was emptied and has moved need not wait for it.
+  if (config.is_managed) out.profile.dead_node_reclaim = std::chrono::seconds(1);
   if (files.keyring)
     out.keys = Membership::read_keyring(*files.keyring).value_or(std::vector<std::string>{});
   else if (!config.gossip_key.empty())
