@@ -15,6 +15,10 @@ timeline:
   # A server moves while the leader is away.
   - {at: 40s, chance: 50%, new_address: 1 random follower}
   - {at: 40s, chance: 50%, crash: leader, for: 5s..15s}
+  # A disk is copied while its machine is off.
+  - {at: 110s, chance: 60%, power_loss: client-7, for: 10s..40s}
+  - {at: 111s, chance: 40%, clone: client-7, onto: client-6}
+  - {at: 115s, chance: 30%, clone: client-7, onto: client-6, same_machine_id: true}
   # The old leader goes on behind a partition.
   - {at: 150s, chance: 40%, partition: 1 random follower + 1..2 random clients | rest, for: 30s..60s}
   - {every: 3s, from: 155s, to: 170s, chance: 50%, cluster_recover: 1 random server}

@@ -108,7 +108,8 @@ void ClusterCommands::leave(const std::string& name, const Done& done) {
 void ClusterCommands::remove_member(const std::string& name, std::optional<NodeId> server, TrueTime until,
                                     const Done& done) {
   const auto answered = [=, this](std::uint16_t status, const std::string& answer) {
-    if (status == 404 || (status == 200 && boost::json::parse(answer).at("Removed").as_bool())) {
+    // The step that removes a Raft peer has no body.
+    if (status == 404 || (status == 200 && !answer.empty() && boost::json::parse(answer).at("Removed").as_bool())) {
       scene_.ask(server, "PUT", "/v1/agent/force-leave?prune=true&node=" + name, "", command_timeout,
                  [](std::uint16_t, const std::string&) {});
       return done(true);

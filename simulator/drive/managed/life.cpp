@@ -63,8 +63,8 @@ void ManagedLife::look() {
   for (NodeId node = 0; node < chores_.size(); ++node) {
     const ManagedMachines& machines = scene_.machines;
     const bool is_used = !scene_.cluster.has_left(node);
-    is_whole = is_whole && !chores_[node].is_leaving &&
-               !(is_used && (scene_.cluster.is_outside(node) || returns_.obstacle(node) != ReturnRule::Obstacle::none));
+    if (is_used && returns_.obstacle(node) != ReturnRule::Obstacle::none) scene_.cluster.set_outside(node, true);
+    is_whole = is_whole && !chores_[node].is_leaving && !(is_used && scene_.cluster.is_outside(node));
     if (chores_[node].is_busy) continue;
     if (machines.is_drill(node)) {
       if (leader && machines.is_in_service(node)) scene_.coverage.reached("a drill ran beside production");

@@ -72,7 +72,7 @@ std::optional<std::string> NodeState::at_intervals(const Round& round) {
     // A client may speak to any server, and that one to the leader: well is who has no faults around.
     // One that is leaving says itself that it is down.
     const bool reachable = !has_cuts && !world.is_paused(node) && world.lag(node) == core::Duration{} &&
-                           !cluster.has_left(node) && can_talk(cluster, node);
+                           !cluster.has_left(node) && !cluster.is_outside(node) && can_talk(cluster, node);
     // Between two looks it may have been up, or have left and returned.
     if (std::exchange(client.life, world.life(node)) != world.life(node)) client.since = round.at;
     note(client, !world.is_up(node) ? Client::Is::gone : reachable ? Client::Is::well : Client::Is::unknown, round.at);
