@@ -136,6 +136,11 @@ TEST_F(Evaluations, AFailedSystemAllocationCallsForNone) {
   EXPECT_EQ(of_report(ClientStatus::running, true), 0U);
 }
 
+TEST_F(Evaluations, AnAllocationThatItsClientReportsAsLostCallsForOne) {
+  world.run(job_of("service"));
+  EXPECT_EQ(of_report(ClientStatus::lost), 1U);
+}
+
 TEST_F(Evaluations, TheHealthOfAnUpdateOutsideADeploymentCallsForOne) {
   world.config.deployments = false;
   model::Job job = job_of("system");

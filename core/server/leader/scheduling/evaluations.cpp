@@ -56,6 +56,8 @@ std::optional<model::EvalTrigger> trigger_of(const state::State& state, const mo
   if (update.client_status == model::ClientStatus::complete && !is_failure &&
       scheduler::is_to_keep_running(*job, stored.task_group))
     return model::EvalTrigger::alloc_failure;
+  // Only servers find an allocation lost. Its client repeats that after a restore has undone it.
+  if (update.client_status == model::ClientStatus::lost && !stored.terminal()) return model::EvalTrigger::node_update;
   if (stored.client_status == model::ClientStatus::unknown && update.client_status != model::ClientStatus::unknown)
     return model::EvalTrigger::reconnect;
   if (is_killed_work(stored, update)) return model::EvalTrigger::alloc_failure;
