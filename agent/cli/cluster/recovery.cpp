@@ -135,7 +135,10 @@ Done take_over(Call& call, Machine& machine, const core::server::Founder& founde
   if (!founded) return std::unexpected(founded.error());
   const std::string generation = core::trust::generation_name(founded->generation);
   if (Done stored = store_founded(call, machine, std::move(*founded), command); !stored) return stored;
-  call.output(fmt::format("\nThis machine is the only server of {}. All earlier join tokens are revoked.", generation));
+  call.output(
+      fmt::format("\nThis machine is the only server of {}. All earlier join tokens are revoked.\nClients stop and "
+                  "delete the allocations that its state does not know.",
+                  generation));
   if (!others.empty())
     call.output(fmt::format(
         "The other servers ({}) stop writing when they meet it. Until then a majority of them can accept writes,\n"
