@@ -46,7 +46,6 @@ void ExclusionRules::copied(NodeId original, NodeId copy, bool has_same_id) {
   const bool must_be_refused = !has_same_id || (reaches && scene_.is_sound(copy));
   std::erase_if(copies_, [&](const Copy& one) { return one.node == copy; });
   copies_.push_back({original, copy, own->key_id, must_be_refused, scene_.world.now()});
-  if (!must_be_refused) scene_.machines.set_had_twin(original, true);
   if (!has_same_id) scene_.coverage.reached("a copied disk was refused for its machine ID");
   judge(copies_.back());
 }
@@ -56,6 +55,8 @@ void ExclusionRules::judge(Copy& copy) {
                                        scene_.cluster.name(copy.original));
   if (copy.must_be_refused && judged(scene_.world.is_up(copy.node), "COPY"))
     return scene_.fail("COPY", what + " is not refused");
+  // Each time, since the original's disk may be put back from before the copy.
+  if (!copy.must_be_refused) scene_.machines.set_had_twin(copy.original, true);
   const auto runs = [&](NodeId node) {
     return scene_.world.is_up(node) && !scene_.world.is_paused(node) && scene_.is_sound(node) &&
            has_key(node, copy.key_id) && returns_.obstacle(node) == ReturnRule::Obstacle::none;

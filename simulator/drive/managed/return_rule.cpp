@@ -116,7 +116,8 @@ ReturnRule::Obstacle ReturnRule::find_obstacle(NodeId node, NodeId leader) const
   const core::client::Client* const client = agent != nullptr ? agent->client() : nullptr;
   const auto row = client != nullptr && !member->server ? state.node(client->node().id) : nullptr;
   const bool is_told = row != nullptr && row->http_addr == scene_.world.address(node, io_sim::World::http_port).text();
-  return is_told ? Obstacle::none : Obstacle::no_address;
+  // Only its CAs can verify that hint.
+  return is_told && scene_.verifies(shown, own->authorities) ? Obstacle::none : Obstacle::no_address;
 }
 
 // A machine forgets at once what the cluster has dropped.
