@@ -13,6 +13,7 @@ constexpr const char* dev_agent_ip = "10.0.0.1";
 core::agent::Config dev_agent_config() {
   agent::config::AgentConfig config = agent::config::dev_config();
   config.name = "dev";
+  config.client.network_interface = "eth0";  // a simulated host has no loopback interface
   config.log_level = "ERROR";
   config.telemetry = {};
   config.acl.enabled = true;

@@ -21,7 +21,7 @@ class ClusterGenerations : public testing::Test {
     return crypto::generate_key(crypto::KeyKind::ecdsa, crypto::sha256(name));
   }
   static model::ClusterMember machine(const std::string& name, bool is_server) {
-    const std::string address = "10.0.0.1:4647";
+    const std::string address = name == "first" ? "10.0.0.1:4647" : "10.0.0.2:4647";
     const model::ClusterMember wanted{
         .name = name, .server = is_server, .http_address = address, .rpc_address = address, .serf_address = address};
     return trust::read_join_request(trust::join_request(wanted, key_of(name), "")).value();
