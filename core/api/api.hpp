@@ -133,6 +133,8 @@ class View {
   virtual bool is_awaited_as_third_voter() const { return false; }
   /// All servers of the region know deployments.
   virtual bool knows_deployments() const { return true; }
+  /// All servers of the region know the level of the log that admissions need (`state::level_of_admissions`).
+  virtual bool knows_admissions() const { return true; }
   /// Whether this server is certain to lead, so that it may read without asking a quorum.
   virtual bool holds_lease() const = 0;
   /// "ip:port" of the leader's RPC address, or empty.

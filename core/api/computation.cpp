@@ -32,7 +32,8 @@ class FrozenView final : public View {
         is_server_(live.is_server()),
         is_leader_(live.is_leader()),
         has_two_voters_(live.has_two_voters()),
-        knows_deployments_(live.knows_deployments()) {
+        knows_deployments_(live.knows_deployments()),
+        knows_admissions_(live.knows_admissions()) {
     if (live.state() != nullptr) state_ = *live.state();
     if (live.consul() != nullptr) consul_ = *live.consul();
   }
@@ -41,6 +42,7 @@ class FrozenView final : public View {
   bool is_leader() const override { return is_leader_; }
   bool has_two_voters() const override { return has_two_voters_; }
   bool knows_deployments() const override { return knows_deployments_; }
+  bool knows_admissions() const override { return knows_admissions_; }
   std::string region() const override { return region_; }
   std::string node_name() const override { return node_name_; }
   std::string leader_address() const override { return leader_address_; }
@@ -104,6 +106,7 @@ class FrozenView final : public View {
   bool is_leader_;
   bool has_two_voters_;
   bool knows_deployments_;
+  bool knows_admissions_;
 };
 
 }  // namespace

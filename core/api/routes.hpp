@@ -33,6 +33,7 @@ Outcome job_deregister(Call& call);
 Outcome job_evaluate(Call& call);
 Outcome job_revert(Call& call);
 Outcome job_stable(Call& call);
+Outcome job_retry(Call& call);
 Outcome job_tag(Call& call);
 Outcome job_untag(Call& call);
 

@@ -46,6 +46,7 @@ constexpr KeyRule key_rules[] = {
     {"Job", "version_tag", "", {}},
     {"Job", "dependencies", "dependency", {}},
     {"Job", "redeploy_version", "", {}},
+    {"Job", "admission", "", {}},
     {"JobDependencies", "jobs", "job", {}},
     {"JobInherited", "secrets", "secret", "name"},
     {"JobInherited", "tasks", "task", "name"},

@@ -441,10 +441,10 @@ TaskGroupDiff group_diff(const std::string& name, const model::TaskGroup* before
 
 JobDiff diff(const model::Job* old_job, const model::Job* new_job, bool contextual) {
   // What the server keeps of a job, and what its groups repeat, is no change of the job.
-  static const std::set<std::string> skipped{"id",           "status",       "status_description", "version",
-                                             "stable",       "create_index", "modify_index",       "job_modify_index",
-                                             "update",       "submit_time",  "nomad_token_id",     "vault_token",
-                                             "consul_token", "task_groups",  "version_tag"};
+  static const std::set<std::string> skipped{
+      "id",           "status",       "status_description", "version",    "stable",      "admission",
+      "create_index", "modify_index", "job_modify_index",   "update",     "submit_time", "nomad_token_id",
+      "vault_token",  "consul_token", "task_groups",        "version_tag"};
   JobDiff out;
   if (old_job == nullptr && new_job == nullptr) {
     out.type = none;

@@ -24,11 +24,13 @@ constexpr UsedFields used_rows[] = {
      "task_groups update periodic parameterized_job dispatched dispatch_idempotency_token payload meta nomad_token_id "
      "stop status "
      "status_description stable version submit_time create_index modify_index job_modify_index ui version_tag "
-     "dependencies redeploy_version"},
+     "dependencies redeploy_version admission"},
     {"PeriodicConfig", "enabled spec specs spec_type prohibit_overlap time_zone max_concurrent"},
     {"ParameterizedJobConfig", "payload meta_required meta_optional max_concurrent"},
     {"JobDependencies", "timeout jobs"},
-    {"JobDependency", "name status"},
+    {"JobDependency", "name status match"},
+    {"JobAdmission", "unmet is_update met_by skipped_versions"},
+    {"DependencyRun", "job_id version end_time"},
     {"DispatchPayload", "file"},
     {"JobUiConfig", "description links"},
     {"JobUiLink", "label url"},
@@ -280,7 +282,8 @@ std::vector<std::string> ignored_warnings(const model::Job& job) {
 }
 
 bool is_extension(const Type& type, const Field& field) {
-  return field.omit_empty && (field.name == "redeploy_version" || row_in(extension_rows, type, field) != nullptr);
+  return field.omit_empty && (field.name == "redeploy_version" || field.name == "admission" ||
+                              row_in(extension_rows, type, field) != nullptr);
 }
 
 std::vector<std::string> extensions_used(const model::Job& job) {

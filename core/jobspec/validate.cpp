@@ -96,7 +96,7 @@ void check_waits(const model::Job& job, Errors& out) {
     return;
   }
   std::set<std::string_view> seen;
-  for (const auto& [name, status] : job.dependencies->jobs) {
+  for (const auto& [name, status, match] : job.dependencies->jobs) {
     if (name.empty() || name.contains(' ') || checks::has_null(name))
       out.emplace_back("The name of a dependency must be a job ID");
     else if (name == job.id)
@@ -105,6 +105,11 @@ void check_waits(const model::Job& job, Errors& out) {
       out.push_back(fmt::format("Dependency \"{}\" is listed twice", name));
     if (status != "jobComplete" && status != "jobFailed" && status != "jobRunning")
       out.push_back(fmt::format("Dependency status must be jobComplete, jobFailed or jobRunning; got \"{}\"", status));
+    for (const std::string& key : match)
+      if (!job.meta.contains(key) &&
+          !(job.parameterized_job && std::ranges::count(job.parameterized_job->meta_required, key) > 0))
+        out.push_back(
+            fmt::format("Dependency \"{}\" matches \"{}\", which is not a key of the job's own meta block", name, key));
   }
 }
 

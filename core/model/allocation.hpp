@@ -93,12 +93,13 @@ struct DesiredTransition {
   /// The only node that may get the replacement. A rebalance sets it, and it is always written with `migrate`. Level 4.
   std::string migrate_to{};
   std::shared_ptr<const RestartTurn> restart_turn{};  // in a command, an empty turn removes the stored one; level 4
+  bool cut_off = false;  // a drain's deadline ends this attempt of a batch job, which makes it a failure; level 6
 
   /// From the leader's permission to restart until the allocation has served again for `min_healthy_time`.
   bool has_restart_turn() const { return restart_turn != nullptr && !restart_turn->tasks.empty(); }
 };
 BOOST_DESCRIBE_STRUCT(DesiredTransition, (),
-                      (migrate, reschedule, force_reschedule, no_shutdown_delay, migrate_to, restart_turn))
+                      (migrate, reschedule, force_reschedule, no_shutdown_delay, migrate_to, restart_turn, cut_off))
 
 struct RescheduleEvent {
   std::int64_t reschedule_time = 0;  // Unix nanoseconds
@@ -282,7 +283,8 @@ namespace core::describe {
 template <>
 struct JsonRules<model::DesiredTransition> {
   static constexpr std::array rules{JsonRule{.field = "migrate_to", .omit_empty = true},
-                                    JsonRule{.field = "restart_turn", .omit_empty = true}};
+                                    JsonRule{.field = "restart_turn", .omit_empty = true},
+                                    JsonRule{.field = "cut_off", .omit_empty = true}};
 };
 template <>
 struct JsonRules<model::UnhealthyCheck> {

@@ -1,4 +1,4 @@
-// What outlasts garbage collection: the results of runs, and the history of changes. All of it is level 5.
+// What outlasts garbage collection: the results of runs, and the history of changes. They begin at level 5.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +19,7 @@ BOOST_DESCRIBE_ENUM(RunResult, succeeded, failed, timed_out, cancelled, skipped)
 
 /// A finished run of a batch or sysbatch job, or consecutive periodic launches that were skipped.
 struct JobRun {
-  std::string job_id{};  // empty if skipped
+  std::string job_id{};  // empty for skipped launches, but not for a child that was not needed
   RunResult result = RunResult::succeeded;
   std::string cause{};             // empty if it succeeded
   std::string alloc_id{};          // the allocation that decided the result, if any
@@ -78,12 +78,17 @@ enum class HistoryKind {
   node_down,
   node_disconnected,
   node_ready,
-  node_purged
+  node_purged,
+  // Level 6: the end of a version's wait for its dependencies.
+  dependencies_met,
+  dependencies_failed,
+  not_needed,
+  discarded
 };
 BOOST_DESCRIBE_ENUM(HistoryKind, submitted, scaled, stopped, purged, reverted, held, released, launched, alloc_stopped,
                     deployed, deployment_failed, promoted, paused, resumed, rescheduled, preempted, drain_started,
                     drain_completed, drain_cancelled, node_eligible, node_ineligible, node_down, node_disconnected,
-                    node_ready, node_purged)
+                    node_ready, node_purged, dependencies_met, dependencies_failed, not_needed, discarded)
 
 /// One change of a job or a node. It holds names and numbers, but no other part of a job and no operator's message.
 struct HistoryEntry {

@@ -181,14 +181,32 @@ BOOST_DESCRIBE_STRUCT(ParameterizedJobConfig, (), (payload, meta_required, meta_
 struct JobDependency {
   std::string name;
   std::string status = "jobComplete";  // or jobFailed, jobRunning
+  std::vector<std::string> match{};    // keys of `meta` in which its run must agree with this job; level 6
 };
-BOOST_DESCRIBE_STRUCT(JobDependency, (), (name, status))
+BOOST_DESCRIBE_STRUCT(JobDependency, (), (name, status, match))
 
 struct JobDependencies {
   Duration timeout = std::chrono::hours(1);  // 0: none
   std::vector<JobDependency> jobs;
 };
 BOOST_DESCRIBE_STRUCT(JobDependencies, (), (timeout, jobs))
+
+/// The run that has met a dependency.
+struct DependencyRun {
+  std::string job_id;  // of the other job, or of its launch
+  std::uint64_t version = 0;
+  std::int64_t end_time = 0;  // Unix nanoseconds; 0 if it was running
+};
+BOOST_DESCRIBE_STRUCT(DependencyRun, (), (job_id, version, end_time))
+
+/// What the servers note about a version that has dependencies, or follows an update that never started. Level 6.
+struct JobAdmission {
+  bool unmet = false;                   // its dependencies have not been met
+  bool is_update = false;               // it was stored beside a running version, and has never been the current one
+  std::vector<DependencyRun> met_by{};  // in the order of the dependencies; empty if they were met below level 6
+  std::uint64_t skipped_versions = 0;   // how many numbers directly below its own belong to such updates
+};
+BOOST_DESCRIBE_STRUCT(JobAdmission, (), (unmet, is_update, met_by, skipped_versions))
 
 struct JobUiLink {
   std::string label;
@@ -257,7 +275,12 @@ struct Job {
   std::optional<JobDependencies> dependencies{};  // level 5
   /// The version that the last redeployment created. Allocations with another value are replaced. Level 5.
   std::uint64_t redeploy_version = 0;
+  std::shared_ptr<const JobAdmission> admission{};
 
+  /// Whether this is an update that waits for its dependencies, or did so in vain.
+  bool is_unapplied_update() const { return admission != nullptr && admission->is_update; }
+  /// The number of the version that was current before this one, which must not be the first.
+  std::uint64_t previous_version() const { return version - 1 - (admission ? admission->skipped_versions : 0); }
   const TaskGroup* find_group(std::string_view group) const;
   bool is_service() const { return job_type(type) == JobType::service; }
   bool is_batch() const { return job_type(type) == JobType::batch; }
@@ -274,7 +297,7 @@ BOOST_DESCRIBE_STRUCT(Job, (),
                        dispatched, dispatch_idempotency_token, payload, meta, consul_token, consul_namespace,
                        vault_token, vault_namespace, nomad_token_id, stop, status, status_description, stable, version,
                        submit_time, create_index, modify_index, job_modify_index, ui, version_tag, dependencies,
-                       redeploy_version))
+                       redeploy_version, admission))
 
 struct TaskGroupSummary {
   std::int32_t queued = 0;
@@ -353,7 +376,12 @@ struct JsonRules<model::UpdateStrategy> {
 template <>
 struct JsonRules<model::Job> {
   static constexpr std::array rules{JsonRule{"ui", "UI"}, JsonRule{.field = "dependencies", .omit_empty = true},
-                                    JsonRule{.field = "redeploy_version", .omit_empty = true}};
+                                    JsonRule{.field = "redeploy_version", .omit_empty = true},
+                                    JsonRule{.field = "admission", .omit_empty = true}};
+};
+template <>
+struct JsonRules<model::JobDependency> {
+  static constexpr std::array rules{JsonRule{.field = "match", .omit_empty = true}};
 };
 template <>
 struct JsonRules<model::JobSummary> {

@@ -34,11 +34,13 @@ struct JobGate {
   WallTime stage_since;
   std::int32_t max_concurrent = 0;  // the parent's at the registration; applies if the parent is deleted
   std::string description;          // why it failed
-  /// If set, the job runs on unchanged, and this version is registered when its dependencies are met.
+  /// If set, the job runs on unchanged, and this version becomes the current one when its dependencies are met. From
+  /// level 6 on it is also a stored version (`Job::is_unapplied_update`). Scaling changes only the counts of this copy.
   std::shared_ptr<const Job> update;
   std::shared_ptr<const JobSource> source;  // of `update`
   std::uint64_t create_index = 0;           // orders the waiting jobs
   std::uint64_t modify_index = 0;
+  bool skipped = false;  // with `failed`: the job was not needed, which is no failure; level 6
 
   bool waits() const { return stage < GateStage::placing; }
   /// Whether nothing of the job may be placed.
@@ -46,6 +48,6 @@ struct JobGate {
 };
 BOOST_DESCRIBE_STRUCT(JobGate, (),
                       (namespace_, job_id, stage, eval_id, since, stage_since, max_concurrent, description, update,
-                       source, create_index, modify_index))
+                       source, create_index, modify_index, skipped))
 
 }  // namespace core::model

@@ -72,7 +72,7 @@ int severity(RunResult result) {
 // A stop is a version of its own.
 bool is_of_run(const Allocation& alloc, const Job& job) {
   return alloc.job != nullptr && alloc.job->create_index == job.create_index &&
-         alloc.job->version + (job.stop ? 1 : 0) >= job.version;
+         alloc.job->version + (job.stop ? job.version - job.previous_version() : 0) >= job.version;
 }
 
 // Returns the attempt that counts for each instance, by its name and, in a sysbatch job, its node.

@@ -218,6 +218,9 @@ bool Server::has_caught_up() const { return machine_->replica().is_open() && mac
 bool Server::knows_deployments() const {
   return machine_->replica().is_open() && machine_->leader().knows(level_of_deployments);
 }
+bool Server::knows_admissions() const {
+  return machine_->replica().is_open() && machine_->leader().knows(state::level_of_admissions);
+}
 bool Server::is_client_of(const model::Node& node, std::string_view shown, WallTime now) {
   return machine_->get<NodeCredentials>().refusal(state(), node, shown, now) == std::nullopt;
 }

@@ -296,6 +296,7 @@ class Server {
   bool has_caught_up() const;
   /// All servers of the region know deployments, so the scheduler makes them.
   bool knows_deployments() const;
+  bool knows_admissions() const;
   /// Whether `shown` is the node's secret, or a valid identity of it.
   bool is_client_of(const model::Node& node, std::string_view shown, WallTime now);
   /// Leads for sure (Raft::lease_valid).

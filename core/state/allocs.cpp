@@ -50,6 +50,7 @@ void merge(model::DesiredTransition& into, const model::DesiredTransition& wish)
   if (wish.reschedule) into.reschedule = wish.reschedule;
   if (wish.force_reschedule) into.force_reschedule = wish.force_reschedule;
   if (wish.no_shutdown_delay) into.no_shutdown_delay = wish.no_shutdown_delay;
+  into.cut_off = into.cut_off || wish.cut_off;
 }
 
 }  // namespace

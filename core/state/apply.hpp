@@ -101,6 +101,18 @@ class Apply {
   bool pass_to_gate(const RegisterJob& command, const Ref<model::Job>& before);
   void begin_wait(const model::Job& job, const std::string& eval_id, bool skips_dependencies);
   void drop_gate(const std::string& key);
+  void change_gate(const model::JobGate& before, const GateChange& change, std::vector<model::Evaluation>& evals);
+
+  // admissions.cpp
+  /// Stores the update as the job's newest version, which leaves the current one as it is.
+  Ref<model::Job> store_update(model::Job update, const Ref<model::JobSource>& source);
+  void apply_update(const model::JobGate& gate, const GateChange& change, std::vector<model::Evaluation>& evals);
+  void note_as_met(const std::string& key, std::uint64_t version, const GateChange& change);
+  void record_wait(const model::JobGate& gate, model::HistoryKind kind, const std::string& detail = {});
+
+  // children.cpp
+  void cancel_waiting_children(const model::Job& parent);
+  void wait_for_slot(const model::Evaluation& eval);
 
   // rebalances.cpp
   Error on(const StartRebalance& command);
@@ -162,7 +174,10 @@ class Apply {
   void set_stability(const std::string& namespace_, const std::string& job_id, std::uint64_t version, bool stable);
   void change_version(const std::string& key, std::uint64_t version, const std::function<void(model::Job&)>& change);
   void drop_oldest_version(const std::string& key);
+  std::uint64_t next_version(const std::string& key) const;
+  void store_version(const Ref<model::Job>& version);
   void keep_source(const model::Job& job, const Ref<model::JobSource>& given);
+  void keep_source_of(const model::Job& stored, const Ref<model::JobSource>& given);
   void drop_source(const std::string& version);
 
   // deployments.cpp

@@ -84,6 +84,7 @@ struct DeregisterJob {
   WallTime time;
   bool no_shutdown_delay = false;  // of the job's allocations, whatever their groups and tasks say
   CommandAuthor author{};
+  bool cancels_waiting_children = false;  // also stops the children that have not started; level 6
 };
 /// Stores evaluations, new or changed.
 struct UpdateEvals {
@@ -143,6 +144,7 @@ struct UpdateDesiredTransition {
   /// instance. 0: no such check. Level 4.
   std::uint64_t chosen_at_index = 0;
   CommandAuthor author{};
+  bool waits_for_slot = false;  // a dead child that `evals` revive waits for a slot of its parent; level 6
 };
 /// The cluster's name for itself, written once by its first leader.
 struct SetClusterMetadata {
@@ -307,6 +309,11 @@ struct GateChange {
   model::GateStage stage = model::GateStage::open;
   std::string description{};
   std::optional<model::Evaluation> eval{};  // is stored with the change
+  // The rest is level 6.
+  std::vector<model::DependencyRun> met_by{};  // if it leaves the stage `dependency`
+  bool skipped = false;                        // with `failed`
+  bool stores_update = false;                  // changes nothing but to give an update of level 5 its version
+  bool returns_slot = false;  // a child that has passed its limit, but has no allocation, returns to the stage `limit`
 };
 /// Moves waiting jobs to later stages of their gates. Level 5.
 struct ChangeGates {
@@ -320,7 +327,8 @@ BOOST_DESCRIBE_STRUCT(UpdateNodeEligibility, (), (node_id, eligibility, event, e
 BOOST_DESCRIBE_STRUCT(RegisterJob, (),
                       (job, enforce_index, eval, time, scaling, source, drop_scaling_events, once_per_token, author,
                        reverts_to, skips_dependencies))
-BOOST_DESCRIBE_STRUCT(DeregisterJob, (), (namespace_, job_id, purge, eval, time, no_shutdown_delay, author))
+BOOST_DESCRIBE_STRUCT(DeregisterJob, (),
+                      (namespace_, job_id, purge, eval, time, no_shutdown_delay, author, cancels_waiting_children))
 BOOST_DESCRIBE_STRUCT(UpdateEvals, (), (evals, time))
 BOOST_DESCRIBE_STRUCT(JobName, (), (namespace_, job_id))
 BOOST_DESCRIBE_STRUCT(DeleteEvals, (),
@@ -330,7 +338,7 @@ BOOST_DESCRIBE_STRUCT(ApplyPlanResult, (),
                        deployment_sizes, claims_by_instance))
 BOOST_DESCRIBE_STRUCT(ClientReport, (), (node_id, life, number))
 BOOST_DESCRIBE_STRUCT(UpdateAllocsFromClient, (), (allocs, evals, time, reports))
-BOOST_DESCRIBE_STRUCT(UpdateDesiredTransition, (), (transitions, evals, time, chosen_at_index, author))
+BOOST_DESCRIBE_STRUCT(UpdateDesiredTransition, (), (transitions, evals, time, chosen_at_index, author, waits_for_slot))
 BOOST_DESCRIBE_STRUCT(SetClusterMetadata, (), (cluster_id, time, starts_history))
 BOOST_DESCRIBE_STRUCT(SetAutopilotConfig, (), (config, enforce_index, time))
 BOOST_DESCRIBE_STRUCT(RestoreSnapshot, (), (restore_id, part, last, entries, time, new_index))
@@ -352,7 +360,9 @@ BOOST_DESCRIBE_STRUCT(ChangeVariable, (), (change, variable, time))
 BOOST_DESCRIBE_STRUCT(StartRebalance, (), (rebalance, time))
 BOOST_DESCRIBE_STRUCT(MoveChange, (), (move, status, description, alloc_id))
 BOOST_DESCRIBE_STRUCT(UpdateRebalance, (), (rebalance_id, moves, status, description, evals, chosen_at_index, time))
-BOOST_DESCRIBE_STRUCT(GateChange, (), (namespace_, job_id, gate_index, stage, description, eval))
+BOOST_DESCRIBE_STRUCT(GateChange, (),
+                      (namespace_, job_id, gate_index, stage, description, eval, met_by, skipped, stores_update,
+                       returns_slot))
 BOOST_DESCRIBE_STRUCT(ChangeGates, (), (changes, time))
 
 /// Takes a service instance out of the catalog until its client registers it again, a task of its allocation restarts,

@@ -1,5 +1,6 @@
 #include "core/state/gates.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -42,6 +43,29 @@ bool is_gated(const State& state, const model::Evaluation& eval) {
 
 Ref<model::Job> waiting_version(const State& state, const model::JobGate& gate) {
   return gate.update != nullptr ? gate.update : state.job(gate.namespace_, gate.job_id);
+}
+
+Ref<model::Job> newest_version(const State& state, const Ref<model::Job>& job) {
+  const auto gate = job != nullptr ? gate_of(state, *job) : nullptr;
+  return has_waiting_update(gate.get()) && gate->update->is_unapplied_update() ? gate->update : job;
+}
+
+std::uint64_t checked_index(const model::Job& job, const model::JobGate* gate) {
+  const bool is_stored = has_waiting_update(gate) && gate->update->is_unapplied_update();
+  return std::max(job.job_modify_index, is_stored ? gate->update->job_modify_index : 0);
+}
+
+bool was_admitted(const State& state, const model::Job& version) {
+  if (version.admission != nullptr) return !version.admission->unmet;
+  if (!version.dependencies || version.stable) return true;
+  // Below level 6 nothing was noted, and a running service could return to any version.
+  const auto current = state.job(version.namespace_, version.id);
+  bool has_run = current != nullptr && !current->runs_to_completion() && !current->stop && !is_gated(state, *current);
+  state.allocs_of_job(version.namespace_, version.id, [&](const Ref<model::Allocation>& alloc) {
+    has_run = has_run || (alloc->job != nullptr && alloc->job->job_modify_index == version.job_modify_index);
+    return !has_run;
+  });
+  return has_run;
 }
 
 std::int32_t max_concurrent_of(const model::Job& parent) {
@@ -92,19 +116,29 @@ bool Apply::pass_to_gate(const RegisterJob& command, const Ref<model::Job>& befo
     if (gate->update != nullptr) put_row<JobGates>(with_counts(*gate, *before, job));
     return true;
   }
-  if (job.stop || !command.eval) {  // parents and dry runs have no evaluation
-    drop_gate(key);
-    return true;
-  }
+  const bool may_wait = !job.stop && command.eval;  // parents and dry runs have no evaluation
+  const bool returns =
+      command.reverts_to && job.admission && !job.admission->unmet && waits_for_dependencies(gate.get());
   const auto waiting = gate != nullptr && gate->update != nullptr ? gate->update : before;
-  if (gate != nullptr && gate->waits() && waiting != nullptr && !spec_changed(*waiting, job)) {
+  if (may_wait && !returns && gate != nullptr && gate->waits() && waiting != nullptr && !spec_changed(*waiting, job)) {
     // The same version keeps its place and its deadline, with the new evaluation.
     auto kept = std::make_shared<model::JobGate>(*gate);
     kept->eval_id = command.eval->id;
     kept->modify_index = index_;
     drop_gate(key);
     tables_.put<JobGates>(std::move(kept));
+    // Whoever follows the earlier evaluation can go on with this one.
+    if (const auto earlier = job.admission ? hot_row<Evals>(tables_, gate->eval_id) : nullptr) {
+      model::Evaluation linked = *earlier;
+      linked.next_eval = command.eval->id;
+      store_eval(std::move(linked));
+    }
     return gate->update == nullptr;
+  }
+  if (has_waiting_update(gate.get())) record_wait(*gate, model::HistoryKind::discarded);
+  if (!may_wait) {
+    drop_gate(key);
+    return true;
   }
   const bool skips_dependencies = command.skips_dependencies || command.scaling || !job.dependencies;
   const bool is_idle = before == nullptr || before->stop || before->status == model::JobStatus::dead ||
@@ -118,14 +152,15 @@ bool Apply::pass_to_gate(const RegisterJob& command, const Ref<model::Job>& befo
   const bool waits = !skips_dependencies && is_new();
   if (waits || (gate != nullptr && gate->update != nullptr)) drop_gate(key);
   if (waits)
-    put_row<JobGates>({.namespace_ = job.namespace_,
-                       .job_id = job.id,
-                       .eval_id = command.eval->id,
-                       .since = time_,
-                       .stage_since = time_,
-                       .description = {},
-                       .update = std::make_shared<const model::Job>(job),
-                       .source = command.source});
+    put_row<JobGates>(
+        {.namespace_ = job.namespace_,
+         .job_id = job.id,
+         .eval_id = command.eval->id,
+         .since = time_,
+         .stage_since = time_,
+         .description = {},
+         .update = job.admission ? store_update(job, command.source) : std::make_shared<const model::Job>(job),
+         .source = command.source});
   return !waits;
 }
 
@@ -170,6 +205,41 @@ void Apply::drop_gate(const std::string& key) {
 
 Ref<model::JobGate> Apply::gate_of(const std::string& key) const { return hot_row<JobGates>(tables_, key); }
 
+void Apply::change_gate(const model::JobGate& before, const GateChange& change, std::vector<model::Evaluation>& evals) {
+  using enum model::HistoryKind;
+  const std::string key = JobGates::key(before);
+  model::JobGate gate = before;
+  if (change.stores_update) {
+    if (!has_waiting_update(&before) || before.update->is_unapplied_update()) return;
+    gate.update = store_update(*before.update, before.source);
+    return put_row<JobGates>(std::move(gate));
+  }
+  if (change.stage == model::GateStage::open) {
+    erase_row<JobGates>(key);
+  } else {
+    gate.stage = change.stage;
+    gate.stage_since = time_;
+    gate.description = change.description;
+    gate.skipped = change.skipped;
+    put_row<JobGates>(std::move(gate));
+  }
+  const auto job = hot_row<Jobs>(tables_, key);
+  if (!waits_for_dependencies(&before) || job == nullptr) return;
+  if (change.stage == model::GateStage::failed)
+    return record_wait(before, change.skipped ? not_needed : dependencies_failed, change.description);
+  if (before.update == nullptr) {
+    if (job->admission != nullptr || !change.met_by.empty()) note_as_met(key, job->version, change);
+  } else if (change.stage != model::GateStage::open) {
+    return;
+  } else if (before.update->is_unapplied_update()) {
+    apply_update(before, change, evals);
+  } else {
+    register_job(*before.update, evals);
+    keep_source(*before.update, before.source);
+  }
+  record_wait(before, dependencies_met);
+}
+
 Apply::Error Apply::on(const ChangeGates& command) {
   for (const GateChange& change : command.changes)
     if (change.eval)
@@ -180,19 +250,7 @@ Apply::Error Apply::on(const ChangeGates& command) {
     if (before == nullptr || before->modify_index != change.gate_index) continue;
     std::vector<model::Evaluation> evals;
     if (change.eval) evals.push_back(*change.eval);
-    if (change.stage == model::GateStage::open) {
-      erase_row<JobGates>(key);
-      if (before->update != nullptr) {
-        register_job(*before->update, evals);
-        keep_source(*before->update, before->source);
-      }
-    } else {
-      model::JobGate gate = *before;
-      gate.stage = change.stage;
-      gate.stage_since = time_;
-      gate.description = change.description;
-      put_row<JobGates>(std::move(gate));
-    }
+    change_gate(*before, change, evals);
     put_evals(evals);
     unsettled_jobs_[key];
   }

@@ -74,6 +74,8 @@ void Apply::record(model::HistoryEntry entry) {
 
 void Apply::record_version(model::Job& job) {
   if (!keeps_history_) return;
+  // An update with an admission was recorded when it was submitted.
+  if (base::holds_alternative<ChangeGates>(*command_) && job.admission != nullptr) return;
   if (author_ != nullptr) job.nomad_token_id = author_->accessor_id;
   if (job.version == 0 && !job.parent_id.empty()) return;  // a launch or dispatch is a run
   model::HistoryEntry entry{job.stop ? Kind::stopped : Kind::submitted, job.namespace_, job.id, job.version};

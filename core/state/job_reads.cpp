@@ -48,8 +48,14 @@ Ref<model::Job> State::job_by_key(std::string_view key) const {
 }
 
 Ref<model::Job> State::job_version(std::string_view namespace_, std::string_view id, std::uint64_t version) const {
+  auto found = submitted_version(namespace_, id, version);
+  return found != nullptr && found->is_unapplied_update() ? nullptr : found;
+}
+
+Ref<model::Job> State::submitted_version(std::string_view namespace_, std::string_view id,
+                                         std::uint64_t version) const {
   Ref<model::Job> found;
-  job_versions(namespace_, id, [&](const Ref<model::Job>& one) {
+  submitted_versions(namespace_, id, [&](const Ref<model::Job>& one) {
     if (one->version == version) found = one;
     return one->version > version;
   });
@@ -147,6 +153,11 @@ Ref<model::Job> State::dispatched_with(std::string_view namespace_, std::string_
 }
 
 void State::job_versions(std::string_view namespace_, std::string_view id, const Visit<model::Job>& visit) const {
+  submitted_versions(namespace_, id,
+                     [&](const Ref<model::Job>& one) { return one->is_unapplied_update() || visit(one); });
+}
+
+void State::submitted_versions(std::string_view namespace_, std::string_view id, const Visit<model::Job>& visit) const {
   const std::string key = job_key(namespace_, id);
   const auto* const cold = tables_.cold().jobs().find(key);
   if (cold == nullptr)

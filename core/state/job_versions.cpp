@@ -1,4 +1,5 @@
 // Marks job versions as stable, tags them and prunes old ones.
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -19,26 +20,53 @@ bool is_kept(const model::Job& version) { return version.version_tag && version.
 }  // namespace
 
 // Drops the job's oldest version if it has too many. If that is the latest stable version, it is kept for reverts and
-// the next oldest is dropped. Tagged versions are kept and do not count toward the limit.
+// the next oldest is dropped. Tagged versions are kept and do not count toward the limit. Updates that never started
+// count apart, so that they displace no version that ran.
 void Apply::drop_oldest_version(const std::string& key) {
   std::vector<Ref<model::Job>> newest_first;
+  std::vector<Ref<model::Job>> unapplied;
   for_each_prefixed(tables_.rows<JobVersions>(), pair_key(key, ""), [&](const auto& row) {
-    if (!is_kept(*row.value)) newest_first.push_back(row.value);
+    if (!is_kept(*row.value)) (row.value->is_unapplied_update() ? unapplied : newest_first).push_back(row.value);
     return true;
   });
+  const auto drop = [&](const model::Job& job) {
+    const std::string version = version_key(key, job.version);
+    tables_.erase<JobVersions>(version);
+    drop_source(version);
+  };
+  if (unapplied.size() > tracked_versions) drop(*unapplied.back());
   if (newest_first.size() <= tracked_versions) return;
   std::size_t newest_stable = 0;
   while (newest_stable < newest_first.size() && !newest_first[newest_stable]->stable) ++newest_stable;
   const std::size_t gone = newest_stable == tracked_versions ? tracked_versions - 1 : tracked_versions;
-  const std::string version = version_key(key, newest_first[gone]->version);
-  tables_.erase<JobVersions>(version);
-  drop_source(version);
+  drop(*newest_first[gone]);
+}
+
+std::uint64_t Apply::next_version(const std::string& key) const {
+  const auto* const current = tables_.rows<Jobs>().find(key);
+  if (current == nullptr) return 0;
+  std::uint64_t newest = current->value->version;
+  for_each_prefixed(tables_.rows<JobVersions>(), pair_key(key, ""), [&](const auto& row) {
+    if (row.value->is_unapplied_update()) newest = std::max(newest, row.value->version);
+    return false;
+  });
+  return newest + 1;
+}
+
+void Apply::store_version(const Ref<model::Job>& version) {
+  tables_.put<JobVersions>(version);
+  touch_table(Table::job_versions);
+  touch(watch::job_versions(version->namespace_, version->id));
+  drop_oldest_version(Jobs::key(*version));
+}
+
+void Apply::keep_source(const model::Job& job, const Ref<model::JobSource>& given) {
+  if (given != nullptr) keep_source_of(*tables_.rows<Jobs>().find(job_key(job.namespace_, job.id))->value, given);
 }
 
 // A version keeps the first source that it was registered with.
-void Apply::keep_source(const model::Job& job, const Ref<model::JobSource>& given) {
+void Apply::keep_source_of(const model::Job& stored, const Ref<model::JobSource>& given) {
   if (given == nullptr) return;
-  const model::Job& stored = *tables_.rows<Jobs>().find(job_key(job.namespace_, job.id))->value;
   model::JobSource source = *given;
   source.namespace_ = stored.namespace_;
   source.job_id = stored.id;
@@ -58,7 +86,7 @@ void Apply::drop_source(const std::string& version) {
   touch(watch::row<JobSources>(version));
 }
 
-// Applies `change` to a job version, which must exist. If it is the latest version, the job's own row changes too.
+// Applies `change` to a job version, which must exist. If it is the current version, the job's own row changes too.
 void Apply::change_version(const std::string& key, std::uint64_t version,
                            const std::function<void(model::Job&)>& change) {
   model::Job job = *tables_.rows<JobVersions>().find(version_key(key, version))->value;

@@ -9,21 +9,24 @@
 #include "core/describe/compare.hpp"
 #include "core/state/apply.hpp"
 #include "core/state/dispatch.hpp"
+#include "core/state/gates.hpp"
 #include "core/state/spec.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::state {
 namespace {
 
-std::string check_enforced(const RegisterJob& command, const Ref<model::Job>& before) {
+std::string check_enforced(const RegisterJob& command, const Ref<model::Job>& before, const Ref<model::JobGate>& gate) {
   if (!command.enforce_index) return {};
   const std::uint64_t wanted = *command.enforce_index;
   if (before == nullptr)
     return wanted == 0 ? "" : fmt::format("Enforcing job modify index {}: job does not exist", wanted);
   if (wanted == 0) return "Enforcing job modify index 0: job already exists";
-  if (wanted != before->job_modify_index)
+  // Scaling keeps a waiting update, so it cannot overwrite one.
+  const std::uint64_t index = checked_index(*before, command.scaling ? nullptr : gate.get());
+  if (wanted != index)
     return fmt::format("Enforcing job modify index {}: job exists with conflicting job modify index: {}", wanted,
-                       before->job_modify_index);
+                       index);
   return {};
 }
 
@@ -34,6 +37,17 @@ bool is_token_used(const Tables& tables, const model::Job& job) {
     return !used;
   });
   return used;
+}
+
+// `job` may be a copy of another version, or of its parent.
+Ref<model::JobAdmission> admission_as_current(const model::Job& job, std::uint64_t skipped_versions,
+                                              const model::JobGate* gate) {
+  if (!job.dependencies && skipped_versions == 0) return nullptr;
+  model::JobAdmission out = job.admission != nullptr ? *job.admission : model::JobAdmission{};
+  out.unmet = out.unmet || (waits_for_dependencies(gate) && gate->blocks());
+  out.is_update = false;
+  out.skipped_versions = skipped_versions;
+  return std::make_shared<const model::JobAdmission>(std::move(out));
 }
 
 model::JobStatus status_of(const model::Job& job, const JobUse& use, bool eval_deleted) {
@@ -52,6 +66,7 @@ bool spec_changed(const model::Job& before, model::Job job) {
   job.status_description = before.status_description;
   job.stable = before.stable;
   if (before.version_tag && before.version_tag->kept) job.version_tag = before.version_tag;
+  job.admission = before.admission;
   job.version = before.version;
   job.submit_time = before.submit_time;
   job.create_index = before.create_index;
@@ -73,15 +88,20 @@ Apply::Error Apply::on(const RegisterJob& command) {
   if (auto error = check_evals(evals); !error.empty()) return error;
   const auto* row = tables_.rows<Jobs>().find(job_key(job.namespace_, job.id));
   const Ref<model::Job> before = row != nullptr ? row->value : nullptr;
-  if (auto error = check_enforced(command, before); !error.empty()) return error;
+  if (auto error = check_enforced(command, before, gate_of(Jobs::key(job))); !error.empty()) return error;
   if (command.once_per_token && is_token_used(tables_, job))
     return with_code(ErrorCode::conflict, "a job has been dispatched with this idempotency token");
   if (auto error = command.scaling ? "" : check_has_no_cycle(job); !error.empty()) return error;
   if (pass_to_gate(command, before)) {
     register_job(job, evals);
     keep_source(job, command.source);
+    // A version that has waited may be submitted again unchanged.
+    if (job.admission && !job.admission->unmet && before != nullptr && before->admission && before->admission->unmet &&
+        !spec_changed(*before, job) && !waits_for_dependencies(gate_of(Jobs::key(job)).get()))
+      note_as_met(Jobs::key(job), before->version, {.namespace_ = {}, .job_id = {}, .met_by = job.admission->met_by});
   } else {
-    evals.front().job_modify_index = before->job_modify_index;
+    const Ref<model::Job> update = gate_of(Jobs::key(job))->update;
+    evals.front().job_modify_index = (update->is_unapplied_update() ? update : before)->job_modify_index;
   }
   put_evals(evals);
   if (command.scaling) note_scaling(job, *command.scaling, command.drop_scaling_events);
@@ -144,6 +164,13 @@ Apply::Error Apply::on(const LaunchJob& command) {
 
 Apply::Error Apply::on(const DeregisterJob& command) {
   const auto* row = tables_.rows<Jobs>().find(job_key(command.namespace_, command.job_id));
+  if (row == nullptr && command.cancels_waiting_children) {  // children outlive a purge of their parent
+    model::Job purged;
+    purged.namespace_ = command.namespace_;
+    purged.id = command.job_id;
+    cancel_waiting_children(purged);
+    return {};
+  }
   if (row == nullptr)
     return fmt::format("job \"{}\" in namespace \"{}\" doesn't exist to be deregistered", command.job_id,
                        command.namespace_);
@@ -153,6 +180,9 @@ Apply::Error Apply::on(const DeregisterJob& command) {
 
   const Ref<model::Job> before = row->value;
   std::uint64_t job_modify_index = index_;
+  if (command.cancels_waiting_children) cancel_waiting_children(*before);
+  if (const auto gate = gate_of(Jobs::key(*before)); has_waiting_update(gate.get()))
+    record_wait(*gate, model::HistoryKind::discarded);
   if (command.purge) {
     purge_job(*before);
   } else if (before->stop) {
@@ -186,7 +216,10 @@ void Apply::put_job_version(model::Job job, const Ref<model::Job>& before) {
   job.create_index = before != nullptr ? before->create_index : index_;
   job.modify_index = index_;
   job.job_modify_index = index_;
-  job.version = before != nullptr ? before->version + 1 : 0;
+  job.version = before != nullptr ? next_version(key) : 0;
+  if (const std::uint64_t skipped = before != nullptr ? job.version - before->version - 1 : 0;
+      skipped > 0 || job.admission != nullptr)
+    job.admission = admission_as_current(job, skipped, gate_of(key).get());
   // The name is that of the version before.
   if (job.version_tag && job.version_tag->kept) job.version_tag.reset();
   // A new job's first status is what it comes to without evaluations; settle_job_status has the last word.
@@ -194,10 +227,7 @@ void Apply::put_job_version(model::Job job, const Ref<model::Job>& before) {
   record_version(job);
   const auto stored = std::make_shared<const model::Job>(std::move(job));
   put_job(stored);
-  tables_.put<JobVersions>(stored);
-  touch_table(Table::job_versions);
-  touch(watch::job_versions(stored->namespace_, stored->id));
-  drop_oldest_version(key);
+  store_version(stored);
   create_summary(*stored);
   if (before == nullptr) count_child(*stored, std::nullopt, stored->status);
   unsettled_jobs_[key];

@@ -12,7 +12,7 @@ constexpr std::size_t max_runs = 20;
 
 std::optional<model::JobRun> explained(std::optional<model::JobRun> run, const Ref<model::JobGate>& gate) {
   if (run && gate != nullptr && gate->blocks() && gate->stage == model::GateStage::failed) {
-    run->result = model::RunResult::failed;
+    run->result = gate->skipped ? model::RunResult::skipped : model::RunResult::failed;
     run->cause = gate->description;
     run->end_time = gate->stage_since.unix_ns;
   }
@@ -104,7 +104,7 @@ void Apply::record_run(const std::string& namespace_, const std::string& parent_
   model::RunHistory history = row != nullptr ? *row->value : model::RunHistory{namespace_, parent_id};
   std::vector<model::JobRun>& runs = history.runs;
   // A skip continues the series unless a child has been launched, started or ended since.
-  if (run.result == model::RunResult::skipped && !runs.empty() && runs.front().result == run.result &&
+  if (run.job_id.empty() && !runs.empty() && runs.front().job_id.empty() &&
       summary->value->modify_index < history.modify_index) {
     run.count += runs.front().count;
     run.launch_time = runs.front().launch_time;

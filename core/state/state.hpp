@@ -55,6 +55,8 @@ struct Applied {
 };
 
 inline constexpr std::uint32_t level_of_history = 5;
+/// From this level on, a waiting update is a stored version, and a version remembers the runs that it waited for.
+inline constexpr std::uint32_t level_of_admissions = 6;
 
 /// For a scan that leaves nothing out.
 inline constexpr auto every_cold_row = [](const std::string& /*id*/, std::uint64_t /*create_index*/) { return true; };
@@ -142,7 +144,11 @@ class State {
   }
   void jobs_from(std::string_view namespace_, std::string_view id_prefix, const Visit<model::Job>& visit,
                  std::string_view from) const;
+  /// The versions that are or were current, the newest first. `job_version` finds only these.
   void job_versions(std::string_view namespace_, std::string_view id, const Visit<model::Job>& visit) const;
+  /// The same with the updates that wait for their dependencies, or did so in vain.
+  void submitted_versions(std::string_view namespace_, std::string_view id, const Visit<model::Job>& visit) const;
+  Ref<model::Job> submitted_version(std::string_view namespace_, std::string_view id, std::uint64_t version) const;
   void evals(std::string_view id_prefix, const Visit<model::Evaluation>& visit) const;
   void evals_of_job(std::string_view namespace_, std::string_view job_id, const Visit<model::Evaluation>& visit) const;
   void allocs(std::string_view id_prefix, const Visit<model::Allocation>& visit) const;

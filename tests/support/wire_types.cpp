@@ -57,8 +57,8 @@ void add_model_job(std::vector<ValueType>& out) {
       Artifact, ChangeScript, WaitConfig, Template, Vault, VolumeMountOptions, VolumeRequest, VolumeMount,
       ScalingPolicy, CsiPluginConfig, Action, Secret, TaskScheduleCron, TaskSchedule, Task, Consul, DisconnectStrategy,
       TaskGroup, MultiregionStrategy, MultiregionRegion, Multiregion, PeriodicConfig, ParameterizedJobConfig,
-      JobDependency, JobDependencies, JobGate, JobUiLink, JobUiConfig, JobVersionTag, Job, TaskGroupSummary,
-      JobChildrenSummary, JobSummary, PeriodicLaunch, JobSource, ScalingEvent, JobScalingEvents>(out);
+      JobDependency, JobDependencies, DependencyRun, JobAdmission, JobGate, JobUiLink, JobUiConfig, JobVersionTag, Job,
+      TaskGroupSummary, JobChildrenSummary, JobSummary, PeriodicLaunch, JobSource, ScalingEvent, JobScalingEvents>(out);
 }
 void add_model_allocation(std::vector<ValueType>& out) {
   using namespace core::model;
@@ -110,7 +110,7 @@ void add_model_plan(std::vector<ValueType>& out) {
   using namespace core::model;
   add<DesiredUpdates, AllocStop, Plan, PlanResult, AnnouncedProblem, JobRun, RunHistory, Author, HistoryEntry,
       RebalanceMove, Rebalance>(out);
-  add<CertificateAuthority, RevokedKey, ClusterTrust, ClusterMember, JoinToken>(out);
+  add<CertificateAuthority, RevokedKey, ClusterGeneration, ClusterTrust, ClusterMember, JoinToken>(out);
 }
 void add_state_command(std::vector<ValueType>& out) {
   using namespace core::state;

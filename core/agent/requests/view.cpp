@@ -137,6 +137,7 @@ class Views::View final : public api::View {
     return raft != nullptr && raft->configuration().voters() == 2 && !raft->configuration().is_voter(server_->id());
   }
   bool knows_deployments() const override { return server_ != nullptr && server_->knows_deployments(); }
+  bool knows_admissions() const override { return server_ != nullptr && server_->knows_admissions(); }
   // Other voters may elect a successor before the lease ends, if their connections to this server close.
   bool holds_lease() const override {
     if (server_ == nullptr || !server_->holds_lease(now_)) return false;

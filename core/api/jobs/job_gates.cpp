@@ -1,6 +1,8 @@
 #include "core/api/jobs/job_gates.hpp"
 
 #include <algorithm>
+#include <memory>
+#include <optional>
 #include <tuple>
 #include <utility>
 
@@ -12,6 +14,7 @@
 #include "core/server/leader/gates/dependencies.hpp"
 #include "core/server/leader/gates/gate_status.hpp"
 #include "core/state/gates.hpp"
+#include "core/state/spec.hpp"
 
 namespace core::api {
 namespace {
@@ -19,15 +22,48 @@ namespace {
 namespace json = boost::json;
 using state::Table;
 
+const cron::TimeZones* zones_of(const Call& call) { return call.view.job_limits().time_zones.get(); }
+
+// A stored version remembers the run with its `meta` for longer than the other job does.
+std::optional<model::DependencyRun> remembered_run(const state::State& state, const model::Job& job,
+                                                   const server::WantedRun& wanted) {
+  std::optional<model::DependencyRun> out;
+  if (wanted.meta.empty() || wanted.status == "jobRunning") return out;
+  state.job_versions(job.namespace_, job.id, [&](const state::Ref<model::Job>& version) {
+    const auto dependencies = server::dependencies_of(*version);
+    if (version->admission != nullptr && version->admission->met_by.size() == dependencies.size())
+      for (std::size_t i = 0; i < dependencies.size(); ++i)
+        if (server::WantedRun(*version, dependencies[i]) == wanted) out = version->admission->met_by[i];
+    return !out;
+  });
+  return out;
+}
+
+model::JobAdmission admission_of(const Call& call, const model::Job& job) {
+  model::JobAdmission out;
+  if (job.is_periodic() || job.is_parameterized()) return out;  // each child waits for itself
+  for (const model::JobDependency& one : server::dependencies_of(job)) {
+    const server::WantedRun wanted(job, one);
+    const auto found = server::dependency_state(call.state(), wanted, zones_of(call));
+    const auto run = found.verdict == server::DependencyState::Verdict::met ? found.run
+                     : found.is_absent                                      ? remembered_run(call.state(), job, wanted)
+                                                                            : std::nullopt;
+    if (!run) return {.unmet = true};
+    out.met_by.push_back(*run);
+  }
+  return out;
+}
+
 json::object gate_json(const Call& call, const model::JobGate& gate) {
   const auto job = state::waiting_version(call.state(), gate);
   const server::GateStatus status = server::gate_status(call.state(), gate, call.now.wall);
   json::array dependencies;
   if (job->dependencies)
     for (const model::JobDependency& one : job->dependencies->jobs) {
-      const auto found = server::dependency_state(call.state(), job->namespace_, one);
+      const auto found = server::dependency_state(call.state(), {*job, one}, zones_of(call));
       dependencies.emplace_back(json::object{{"Name", one.name},
                                              {"Status", one.status},
+                                             {"Match", json::array(one.match.begin(), one.match.end())},
                                              {"Met", found.verdict == server::DependencyState::Verdict::met},
                                              {"Description", found.description}});
     }
@@ -37,6 +73,8 @@ json::object gate_json(const Call& call, const model::JobGate& gate) {
           {"Position", status.position},
           {"Waiting", status.waiting},
           {"IsUpdate", gate.update != nullptr},
+          {"Version", gate.update == nullptr || job->is_unapplied_update() ? json::value(job->version) : json::value()},
+          {"Skipped", gate.skipped},
           {"EvalID", gate.eval_id},
           {"Since", describe::to_json(gate.since)},
           {"Deadline", deadline ? describe::to_json(*deadline) : json::value()},
@@ -128,22 +166,56 @@ Outcome queue_status(Call& call) {
   });
 }
 
-std::string refusal_of_dependencies(const state::State& state, const model::Job& job) {
+std::string refusal_of_dependencies(const Call& call, const model::Job& job) {
   if (!job.dependencies) return {};
-  for (const model::JobDependency& one : job.dependencies->jobs)
-    if (const auto target = state.job(job.namespace_, one.name))
-      if (const std::string why = server::refusal_of_target(*target, one); !why.empty())
-        return fmt::format("invalid dependency: job \"{}\" {}", one.name, why);
+  const state::State& state = call.state();
+  for (const model::JobDependency& one : job.dependencies->jobs) {
+    const auto target = state.job(job.namespace_, one.name);
+    if (target == nullptr) continue;
+    if (const std::string why = server::refusal_of_target(job, *target, one); !why.empty())
+      return fmt::format("invalid dependency: job \"{}\" {}", one.name, why);
+    if (target->is_periodic() && !call.view.knows_admissions())
+      return fmt::format("invalid dependency: job \"{}\" is periodic, which needs version 0.6.0 on all servers",
+                         one.name);
+  }
   // The state refuses a cycle, but a write that it refuses is taken for a conflict and repeated.
   return state::State(state).apply(state.log_index() + 1, state::RegisterJob{job, {}, {}, {}, {}}).error;
 }
 
+void judge_dependencies(const Call& call, state::RegisterJob& command, const model::Job* returning) {
+  model::Job& job = command.job;
+  job.admission.reset();
+  if (!job.dependencies) return;
+  model::JobAdmission admission;
+  if (returning == nullptr || !state::was_admitted(call.state(), *returning))
+    admission = admission_of(call, job);
+  else if (returning->admission != nullptr)
+    admission.met_by = returning->admission->met_by;
+  command.skips_dependencies = !admission.unmet;
+  if (call.view.knows_admissions()) job.admission = std::make_shared<const model::JobAdmission>(std::move(admission));
+}
+
+std::uint64_t checked_index(const state::State& state, const model::Job* stored) {
+  return stored != nullptr ? state::checked_index(*stored, state::gate_of(state, *stored).get()) : 0;
+}
+
+void warn_of_discarded_update(const state::State& state, const model::Job& job, std::vector<std::string>& warnings) {
+  const auto gate = state::gate_of(state, job);
+  if (!state::has_waiting_update(gate.get())) return;
+  const model::Job& waiting = *gate->update;
+  model::Job compared = job;
+  compared.nomad_token_id = waiting.nomad_token_id;
+  if (state::spec_changed(waiting, std::move(compared)))
+    warnings.push_back(
+        fmt::format("This discards {}, which waits for its dependencies",
+                    waiting.is_unapplied_update() ? fmt::format("version {}", waiting.version) : "an update"));
+}
+
 void warn_of_wait(Call& call, const model::Job& job, std::vector<std::string>& warnings) {
-  const bool are_met = server::are_dependencies_met(call.state(), job);
   const bool queues = state::queue_tenant(call.state().row<state::NodePools>(job.node_pool).get(), job).has_value();
-  if (job.is_periodic() || job.is_parameterized() || (are_met && !queues)) return;
+  if (job.is_periodic() || job.is_parameterized() || (!queues && !admission_of(call, job).unmet)) return;
   state::RegisterJob trial{job, {}, new_eval(call, job, model::EvalTrigger::job_register), call.now.wall, {}};
-  trial.skips_dependencies = are_met;
+  judge_dependencies(call, trial);
   state::State after = call.state();
   after.apply(after.log_index() + 1, std::move(trial));
   if (const auto gate = state::gate_of(after, job); gate != nullptr && gate->waits())

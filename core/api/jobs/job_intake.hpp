@@ -18,8 +18,8 @@ std::optional<Answer> refused_by_operators(const Call& call);
 std::expected<std::vector<std::string>, Answer> admit_job(const Call& call, const model::Job& job);
 
 /// Builds the response to a register, evaluate or scale request, which contains the evaluation ID and the job's modify
-/// index.
-WriteAnswer registered(std::string eval_id, std::string warnings, bool pretty);
+/// index. `names_version` adds the version, and the runs that have met its dependencies.
+WriteAnswer registered(std::string eval_id, std::string warnings, bool pretty, bool names_version = false);
 
 /// Sets `nomad_token_id` to the accessor ID of the caller's token. An otherwise unchanged job keeps the stored value,
 /// so that a different token alone does not create a version.

@@ -80,7 +80,7 @@ std::expected<std::shared_ptr<const model::JobSource>, Answer> source_in(const C
 state::Ref<model::JobSource> source_of(const state::State& state, const model::Job& job, std::uint64_t version) {
   state::Ref<model::JobSource> found;
   int compared = 0;
-  state.job_versions(job.namespace_, job.id, [&](const state::Ref<model::Job>& stored) {
+  state.submitted_versions(job.namespace_, job.id, [&](const state::Ref<model::Job>& stored) {
     if (stored->version > version) return true;
     const auto source = state.row<state::JobSources>(source_key(job.namespace_, job.id, stored->version));
     if (source != nullptr && (stored.get() == &job || says_the_same(*stored, job))) found = source;
@@ -92,7 +92,7 @@ state::Ref<model::JobSource> source_of(const state::State& state, const model::J
 Outcome job_submission(Call& call) {
   const auto version = call.query.has("version") ? call.query.number("version", 0) : std::unexpected(std::string());
   if (!version) return failure(400, "Unable to parse job submission version parameter");
-  const auto job = call.state().job_version(call.namespace_(), call.id, *version);
+  const auto job = call.state().submitted_version(call.namespace_(), call.id, *version);
   const auto source = job != nullptr ? source_of(call.state(), *job, *version) : nullptr;
   const std::uint64_t index = source != nullptr ? std::max(source->job_modify_index, job->job_modify_index)
                                                 : index_of(call, state::Table::job_sources);

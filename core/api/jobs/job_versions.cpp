@@ -11,6 +11,7 @@
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/describe/json.hpp"
+#include "core/state/gates.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -48,6 +49,10 @@ Write tag_version(const Call& call, const Named& named, std::uint64_t version,
 
 using Versions = std::vector<state::Ref<model::Job>>;  // newest first
 
+bool is_unmet(const state::Ref<model::Job>& version) {
+  return version->admission != nullptr && version->admission->unmet;
+}
+
 /// Returns the base version for diffs, or null to compare each version with its predecessor.
 std::expected<state::Ref<model::Job>, Answer> compared_with(const Call& call, const Versions& versions) {
   const std::string tag = call.query.get("diff_tag");
@@ -76,15 +81,19 @@ json::array diffs_of(const Versions& versions, const state::Ref<model::Job>& wit
 Outcome job_versions(Call& call) {
   Versions versions;
   std::uint64_t newest_change = 0;  // the maximum over all versions, because tagging can modify an old one
-  call.state().job_versions(call.namespace_(), call.id, [&](const auto& job) {
+  call.state().submitted_versions(call.namespace_(), call.id, [&](const auto& job) {
     versions.push_back(job);
     newest_change = std::max(newest_change, job->modify_index);
     return true;
   });
   // Removing a tag can drop a version without changing any of the others, so then only the table's index shows it.
   const bool has_all = !versions.empty() && versions.size() == versions.front()->version + 1;
-  const std::uint64_t index = has_all ? newest_change : call.state().table_index(Table::job_versions);
-  return read(call, index, {watch::job_versions(call.namespace_(), call.id)}, [&] {
+  std::uint64_t index = has_all ? newest_change : call.state().table_index(Table::job_versions);
+  // Only the gate shows that a wait has ended in vain.
+  const std::string key = state::job_key(call.namespace_(), call.id);
+  const auto gate = call.state().row<state::JobGates>(key);
+  if (std::ranges::any_of(versions, is_unmet)) index = std::max(index, call.state().table_index(Table::job_gates));
+  return read(call, index, {watch::job_versions(call.namespace_(), call.id), watch::row<state::JobGates>(key)}, [&] {
     if (versions.empty()) return failure(404, "job versions not found");
     json::value diffs = nullptr;
     if (call.query.flag("diffs")) {
@@ -95,12 +104,21 @@ Outcome job_versions(Call& call) {
     json::array shown;
     // A version is stored with the status that the job had before it. It is shown with the last one that it had itself.
     auto newer = call.state().job(call.namespace_(), call.id);
+    const std::uint64_t current = newer != nullptr ? newer->version : 0;
+    const auto waiting =
+        state::waits_for_dependencies(gate.get()) ? state::waiting_version(call.state(), *gate) : nullptr;
     for (const auto& job : versions) {
-      shown.push_back(job_json(*job));
-      const auto status = newer != nullptr && newer->version <= job->version + 1 ? newer->status : job->status;
-      shown.back().as_object()["Status"] =
-          describe::to_json(job->stop && job != versions.front() ? model::JobStatus::dead : status);
-      newer = job;
+      json::object& one = shown.emplace_back(job_json(*job)).as_object();
+      const bool waits = is_unmet(job) && waiting != nullptr && waiting->version == job->version;
+      if (is_unmet(job) && !job->stop) one["Wait"] = waits ? "waiting" : "never started";
+      if (job->is_unapplied_update()) {
+        one["Status"] = waits ? "pending" : "dead";
+      } else {
+        const bool is_next = newer != nullptr && (job->version == current || newer->previous_version() == job->version);
+        const auto status = is_next ? newer->status : job->status;
+        one["Status"] = describe::to_json(job->stop && job->version != current ? model::JobStatus::dead : status);
+        newer = job;
+      }
       // Charge twice, because the diff is about as large as the version.
       for (int times = 0; times < 2; ++times)
         if (!spend_on_json(call.budget, shown.back(), true)) return over_budget(call.budget);
@@ -132,14 +150,16 @@ Outcome job_tag(Call& call) {
   model::JobVersionTag tag{.name = named->tag,
                            .description = std::move(*description),
                            .tagged_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0};
-  return tag_version(call, *named, *latest ? job->version : static_cast<std::uint64_t>(*version), std::move(tag));
+  return tag_version(call, *named,
+                     *latest ? state::newest_version(call.state(), job)->version : static_cast<std::uint64_t>(*version),
+                     std::move(tag));
 }
 
 Outcome job_untag(Call& call) {
   const auto named = named_in(call.id);
   if (!named) return Answer{404, {}, ""};
   std::optional<std::uint64_t> version;
-  call.state().job_versions(call.namespace_(), named->job, [&](const auto& job) {
+  call.state().submitted_versions(call.namespace_(), named->job, [&](const auto& job) {
     if (job->version_tag && job->version_tag->name == named->tag) version = job->version;
     return !version;
   });

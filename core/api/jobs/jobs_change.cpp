@@ -32,9 +32,9 @@ std::expected<bool, Answer> switch_of(const Call& call, std::string_view name) {
 // Registers a stored version as the newest version.
 Outcome register_again(Call& call, const model::Job& current, const model::Job& wanted) {
   if (!volumes::may_use_volumes(call, wanted)) return denied_without(volumes::missing_capability(call, wanted));
-  const auto warnings = admit_job(call, wanted);
+  auto warnings = admit_job(call, wanted);
   if (!warnings) return warnings.error();
-  if (const std::string why = refusal_of_dependencies(call.state(), wanted); !why.empty()) return failure(400, why);
+  if (const std::string why = refusal_of_dependencies(call, wanted); !why.empty()) return failure(400, why);
   if (auto writing = write_gateway_entries(call, wanted)) return std::move(*writing);
   model::Job job = wanted;
   job.version_tag.reset();
@@ -43,18 +43,18 @@ Outcome register_again(Call& call, const model::Job& current, const model::Job& 
   job.submit_time = call.now.wall.is_set() ? call.now.wall.unix_ns : 0;
   std::optional<model::Evaluation> eval;
   if (!job.is_periodic() && !job.is_parameterized()) eval = new_eval(call, job, model::EvalTrigger::job_register);
-  auto answer = registered(eval ? eval->id : "", warnings_text(*warnings), call.query.pretty());
+  warn_of_discarded_update(call.state(), job, *warnings);
+  auto answer =
+      registered(eval ? eval->id : "", warnings_text(*warnings), call.query.pretty(), job.dependencies.has_value());
   // Enforce the index so that a concurrent registration is not overwritten.
   state::RegisterJob command{std::move(job),
-                             current.job_modify_index,
+                             checked_index(call.state(), &current),
                              std::move(eval),
                              call.now.wall,
                              {},
                              source_of(call.state(), wanted, wanted.version)};
   if (call.state().keeps_history() && wanted.version != current.version) command.reverts_to = wanted.version;
-  // A failed migration must not prevent a rollback.
-  command.skips_dependencies = command.job.dependencies && !current.runs_to_completion() && !current.stop &&
-                               !state::is_gated(call.state(), current);
+  judge_dependencies(call, command, &wanted);
   return Write{std::move(command), std::move(answer), /*again_when_refused=*/true};
 }
 
@@ -164,8 +164,9 @@ std::expected<state::Ref<model::Job>, Answer> version_in(const Call& call, const
   if (*named != call.id) return std::unexpected(failure(400, "Job ID does not match"));
   const auto version = number_member(body, "JobVersion");
   if (!version) return std::unexpected(version.error());
-  auto job = *version < 0 ? nullptr
-                          : call.state().job_version(call.namespace_(), call.id, static_cast<std::uint64_t>(*version));
+  auto job = *version < 0
+                 ? nullptr
+                 : call.state().submitted_version(call.namespace_(), call.id, static_cast<std::uint64_t>(*version));
   if (job != nullptr) return job;
   return std::unexpected(failure(500, fmt::format("job \"{}\" in namespace \"{}\" at version {} not found", call.id,
                                                   call.namespace_(), *version)));
@@ -210,6 +211,7 @@ Outcome job_stable(Call& call) {
   if (!job) return job.error();
   const auto stable = bool_member(*body, "Stable");
   if (!stable) return stable.error();
+  if ((*job)->is_unapplied_update()) return failure(400, fmt::format("version {} has never run", (*job)->version));
   const bool pretty = call.query.pretty();
   return Write{state::SetJobStability{(*job)->namespace_, (*job)->id, (*job)->version, *stable, call.now.wall},
                [pretty](std::uint64_t index, const state::Applied& applied, const state::State&) {

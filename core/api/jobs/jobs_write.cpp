@@ -27,10 +27,10 @@
 #include "core/jobspec/connect.hpp"
 #include "core/model/consul_wish.hpp"
 #include "core/scheduler/sticky_volumes.hpp"
-#include "core/server/leader/gates/dependencies.hpp"
 #include "core/server/leader/launches.hpp"
 #include "core/server/requests/dry_run.hpp"
 #include "core/server/requests/row_limits.hpp"
+#include "core/state/gates.hpp"
 #include "core/state/spec.hpp"
 
 namespace core::api {
@@ -164,7 +164,7 @@ std::expected<Intake, Outcome> checked_job(const Call& call, json::object& body,
   auto warnings = admit_job(call, *job);
   if (!warnings) return std::unexpected(std::move(warnings.error()));
   if (!missing.empty()) warnings->push_back("this token cannot run the job, which needs " + missing);
-  if (const std::string why = refusal_of_dependencies(call.state(), *job); !why.empty())
+  if (const std::string why = refusal_of_dependencies(call, *job); !why.empty())
     return std::unexpected(failure(400, why));
   keep_if_equivalent(*job, call.state().job(job->namespace_, job->id).get());
   return Intake{std::move(*job), std::move(*warnings)};
@@ -242,6 +242,33 @@ json::value preempted_json(const model::Plan& plan, const Call& call) {
   return out.empty() ? json::value() : json::value(std::move(out));
 }
 
+void name_version(const state::State& state, const model::Evaluation& eval, json::object& out) {
+  state.submitted_versions(eval.namespace_, eval.job_id, [&](const state::Ref<model::Job>& version) {
+    if (version->job_modify_index != eval.job_modify_index || version->admission == nullptr) return true;
+    out["JobVersion"] = version->version;
+    out["MetBy"] = describe::to_json(*version->admission).at("MetBy");
+    return false;
+  });
+}
+
+// `job start` sends the stopped job back as it has read it. A job file has no index, and is a new submission.
+std::uint64_t index_in_job(const json::object& body) {
+  const json::value* const job = member(body, "Job");
+  if (job == nullptr || !job->is_object()) return 0;
+  return static_cast<std::uint64_t>(number_member(job->get_object(), "JobModifyIndex").value_or(0));
+}
+
+// Returns the version that the registration starts again, or null.
+state::Ref<model::Job> started_version(const state::State& state, const state::Ref<model::Job>& stored,
+                                       model::Job job) {
+  if (!stored->stop) return nullptr;
+  job.stop = true;
+  job.nomad_token_id = stored->nomad_token_id;
+  if (state::spec_changed(*stored, std::move(job))) return nullptr;
+  return stored->admission != nullptr ? stored
+                                      : state.job_version(stored->namespace_, stored->id, stored->previous_version());
+}
+
 }  // namespace
 
 std::expected<std::vector<std::string>, Answer> admit_job(const Call& call, const model::Job& job) {
@@ -270,17 +297,18 @@ std::expected<std::vector<std::string>, Answer> admit_job(const Call& call, cons
   return std::move(verdict.warnings);
 }
 
-WriteAnswer registered(std::string eval_id, std::string warnings, bool pretty) {
-  return [eval_id = std::move(eval_id), warnings = std::move(warnings), pretty](
+WriteAnswer registered(std::string eval_id, std::string warnings, bool pretty, bool names_version) {
+  return [eval_id = std::move(eval_id), warnings = std::move(warnings), pretty, names_version](
              std::uint64_t index, const state::Applied& applied, const state::State& state) {
     if (!applied.error.empty()) return failure(500, applied.error);
     // Use the index from the evaluation, because the job may have been registered again since.
     const auto eval = state.eval(eval_id);
-    return written({{"EvalID", eval_id},
-                    {"EvalCreateIndex", eval_id.empty() ? 0 : index},
-                    {"JobModifyIndex", eval != nullptr ? eval->job_modify_index : index},
-                    {"Warnings", warnings}},
-                   index, pretty);
+    json::object out{{"EvalID", eval_id},
+                     {"EvalCreateIndex", eval_id.empty() ? 0 : index},
+                     {"JobModifyIndex", eval != nullptr ? eval->job_modify_index : index},
+                     {"Warnings", warnings}};
+    if (names_version && eval != nullptr) name_version(state, *eval, out);
+    return written(std::move(out), index, pretty);
   };
 }
 
@@ -292,6 +320,11 @@ std::optional<Answer> refused_by_operators(const Call& call) {
 }
 
 void note_submitter(const Call& call, const model::Job* stored, model::Job& job) {
+  if (const auto gate = stored != nullptr ? state::gate_of(call.state(), *stored) : nullptr;
+      state::has_waiting_update(gate.get())) {
+    job.nomad_token_id = gate->update->nomad_token_id;
+    if (!state::spec_changed(*gate->update, job)) return;
+  }
   job.nomad_token_id = stored != nullptr ? stored->nomad_token_id : "";
   const std::string caller = call.identity.token != nullptr ? call.identity.token->accessor_id : "";
   if (caller != job.nomad_token_id && (stored == nullptr || state::spec_changed(*stored, job)))
@@ -311,6 +344,7 @@ Outcome job_register(Call& call) {
   const std::int32_t max_priority = call.view.job_limits().max_priority;
   if (!priority || *priority < 0 || *priority > max_priority)
     return failure(400, fmt::format("EvalPriority: expected a whole number between 1 and {}", max_priority));
+  const std::uint64_t read_at = index_in_job(*body);
   auto intake = checked_job(call, *body, "register-job");
   if (!intake) return std::move(intake.error());
 
@@ -318,14 +352,15 @@ Outcome job_register(Call& call) {
   const auto stored = call.state().job(job.namespace_, job.id);
   if (stored != nullptr && stored->type != job.type)
     return failure(500, fmt::format("cannot update job from type \"{}\" to \"{}\"", stored->type, job.type));
+  const std::uint64_t index = checked_index(call.state(), stored.get());
   // Do not write to Consul if the enforced job index does not match, because the registration will be rejected.
-  if (!enforced->has_value() || **enforced == (stored != nullptr ? stored->job_modify_index : 0))
+  if (!enforced->has_value() || **enforced == index)
     if (auto writing = write_gateway_entries(call, job)) return std::move(*writing);
   // Enforce the job's modify index, and retry on a conflict. A concurrent registration could otherwise make the
   // preserved values stale, or create a job of another type that this request would overwrite.
   const bool rests_on_stored = preserved->counts || preserved->resources;
   const bool again = (rests_on_stored || stored == nullptr) && !enforced->has_value();
-  if (again) *enforced = stored != nullptr ? stored->job_modify_index : 0;
+  if (again) *enforced = index;
   // With index 0, the write succeeds only if the stored job has been purged by then.
   if (rests_on_stored && stored != nullptr && *enforced != 0U) preserve(*preserved, *stored, job);
   note_submitter(call, stored.get(), job);
@@ -341,12 +376,17 @@ Outcome job_register(Call& call) {
   // If the request has no source, copy it from a matching earlier version, because that version is eventually deleted.
   if (stored != nullptr && member(*body, "Submission") == nullptr)
     *source = source_of(call.state(), job, stored->version);
-  const bool are_met = job.dependencies && server::are_dependencies_met(call.state(), job);
-  // Nothing else tells a caller that the stored job is still the old one.
-  if (job.dependencies && !are_met && stored != nullptr) warn_of_wait(call, job, intake->warnings);
-  auto answer = registered(eval ? eval->id : "", warnings_text(intake->warnings), call.query.pretty());
+  const bool has_dependencies = job.dependencies.has_value();
+  const bool is_read_back = has_dependencies && stored != nullptr && read_at == stored->job_modify_index;
+  const auto started = is_read_back ? started_version(call.state(), stored, job) : nullptr;
   state::RegisterJob command{std::move(job), *enforced, std::move(eval), call.now.wall, {}, std::move(*source)};
-  command.skips_dependencies = are_met;
+  judge_dependencies(call, command, started.get());
+  if (stored != nullptr) warn_of_discarded_update(call.state(), command.job, intake->warnings);
+  // Nothing else tells a caller that the stored job is still the old one.
+  if (stored != nullptr && has_dependencies && !command.skips_dependencies)
+    warn_of_wait(call, command.job, intake->warnings);
+  auto answer = registered(command.eval ? command.eval->id : "", warnings_text(intake->warnings), call.query.pretty(),
+                           has_dependencies);
   return Write{std::move(command), std::move(answer), again};
 }
 
@@ -419,6 +459,7 @@ Outcome job_plan(Call& call) {
   if (!intake) return std::move(intake.error());
   model::Job& job = intake->job;
   if (std::string why = refusal_of_size(job); !why.empty()) return failure(413, std::move(why));
+  warn_of_discarded_update(call.state(), job, intake->warnings);
   warn_of_wait(call, job, intake->warnings);
   if (*is_whole) return plan_whole_deployment(call, job, std::move(intake->warnings), *diff);
   if (!spend_on_planning(call, job)) return over_budget(call.budget);
@@ -427,7 +468,7 @@ Outcome job_plan(Call& call) {
   const model::Plan& plan = scheduled->plan;
 
   const auto stored = call.state().job(job.namespace_, job.id);
-  const std::uint64_t job_index = stored != nullptr ? stored->job_modify_index : 0;
+  const std::uint64_t job_index = checked_index(call.state(), stored.get());
   // For an existing job, return its modify index, which a later registration can enforce.
   const std::uint64_t index = stored != nullptr ? job_index : call.state().index();
   const auto next = server::next_launch(job, call.now.wall, call.view.job_limits().time_zones.get());

@@ -13,6 +13,7 @@ inline void reset_server_fields(model::Job& job, const model::Job* stored) {
   job.version_tag.reset();
   job.version = 0;
   job.redeploy_version = stored != nullptr ? stored->redeploy_version : 0;
+  job.admission.reset();
   job.submit_time = 0;
   job.nomad_token_id = stored != nullptr ? stored->nomad_token_id : "";
   job.create_index = job.modify_index = job.job_modify_index = 0;

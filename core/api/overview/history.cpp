@@ -17,8 +17,10 @@ using Kind = model::HistoryKind;
 
 std::string_view level_of_change(Kind kind) {
   if (kind == Kind::deployed) return "success";
-  return kind == Kind::deployment_failed || kind == Kind::node_down || kind == Kind::node_disconnected ? "error"
-                                                                                                       : "info";
+  return kind == Kind::deployment_failed || kind == Kind::dependencies_failed || kind == Kind::node_down ||
+                 kind == Kind::node_disconnected
+             ? "error"
+             : "info";
 }
 
 json::value run_json(const Call& call, const std::optional<model::JobRun>& run) {
@@ -89,6 +91,16 @@ std::string change_text(const model::HistoryEntry& entry) {
       return "The node is ready again";
     case Kind::node_purged:
       return "The node was purged";
+    case Kind::dependencies_met:
+      return fmt::format(
+          "The dependencies of version {} were met{}", entry.version,
+          std::cmp_equal(entry.to, entry.version) ? "" : fmt::format("; it runs as version {}", entry.to));
+    case Kind::dependencies_failed:
+      return fmt::format("Version {} did not start: {}", entry.version, entry.detail);
+    case Kind::not_needed:
+      return fmt::format("Version {} was skipped: {}", entry.version, entry.detail);
+    case Kind::discarded:
+      return fmt::format("Version {} was discarded while it waited", entry.version);
   }
   return "";
 }

@@ -12,7 +12,7 @@ constexpr FieldRow rows_of_fields[] = {
                "status_description stable version submit_time create_index modify_index job_modify_index version_tag "
                "redeploy_version",
      .harmless = "dispatch_idempotency_token payload meta consul_token consul_namespace vault_token vault_namespace "
-                 "nomad_token_id ui dependencies"},
+                 "nomad_token_id ui dependencies admission"},
     {.type = "JobVersionTag", .copied = "name description tagged_time kept"},
     {.type = "PeriodicConfig", .copied = "enabled spec specs spec_type prohibit_overlap time_zone max_concurrent"},
     {.type = "ParameterizedJobConfig", .copied = "payload meta_required meta_optional max_concurrent"},

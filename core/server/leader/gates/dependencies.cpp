@@ -2,9 +2,17 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/base/text.hpp"
+#include "core/model/run_result.hpp"
 #include "core/scheduler/roster.hpp"
+#include "core/server/leader/launches.hpp"
 #include "core/state/gates.hpp"
+#include "core/state/holds.hpp"
 #include "core/state/runs.hpp"
 
 namespace core::server {
@@ -32,40 +40,171 @@ bool is_fully_serving(const state::State& state, const model::Job& job) {
   });
 }
 
-}  // namespace
+constexpr std::string_view launch_infix = "/periodic-";
 
-std::string refusal_of_target(const model::Job& target, const model::JobDependency& dependency) {
-  if (target.is_periodic() || target.is_parameterized()) return "is periodic or parameterized, so it never runs itself";
-  if (dependency.status == "jobRunning" || target.runs_to_completion()) return {};
+// A launch has its time only in its ID.
+std::optional<std::int64_t> launch_time(std::string_view id, std::string_view parent_id) {
+  if (parent_id.empty() || !id.starts_with(parent_id) || !id.substr(parent_id.size()).starts_with(launch_infix))
+    return std::nullopt;
+  return base::parse_number<std::int64_t>(id.substr(parent_id.size() + launch_infix.size()));
+}
+
+std::string refusal(const model::Job& target, std::string_view status, bool is_launched) {
+  if (target.is_parameterized()) return "is parameterized, so it never runs itself";
+  if (target.is_periodic() && !is_launched) return "is periodic, so only another periodic job can depend on it";
+  if (status == "jobRunning" || target.runs_to_completion()) return {};
   return "is a " + target.type + " job, which never finishes; use status = \"jobRunning\"";
 }
 
-DependencyState dependency_state(const state::State& state, const std::string& namespace_,
-                                 const model::JobDependency& dependency) {
-  const auto target = state.job(namespace_, dependency.name);
-  if (target == nullptr) return {open, "does not exist"};
-  if (std::string why = refusal_of_target(*target, dependency); !why.empty()) return {impossible, std::move(why)};
-  const auto ended = [&](std::string_view status, const char* description) {
-    return DependencyState{dependency.status == status ? met : impossible, description};
-  };
-  if (const auto gate = state::gate_of(state, *target)) {
-    if (gate->waits()) return {open, "is waiting itself"};
-    if (gate->stage == model::GateStage::failed) return ended("jobFailed", "has a failed dependency");
-  }
-  if (const auto run = state::finished_run(state, *target)) {
-    if (run->result == model::RunResult::succeeded) return ended("jobComplete", "has succeeded");
-    return run->is_failure() ? ended("jobFailed", "has failed") : DependencyState{impossible, "was cancelled"};
-  }
-  if (dependency.status != "jobRunning") return {open, "has not finished"};
-  if (target->stop) return {impossible, "is stopped"};
-  return is_fully_serving(state, *target) ? DependencyState{met, "is serving"}
-                                          : DependencyState{open, "is not serving"};
+bool agrees(const model::Job& version, const WantedRun& wanted) {
+  return std::ranges::includes(version.meta, wanted.meta);
 }
 
-bool are_dependencies_met(const state::State& state, const model::Job& job) {
-  return !job.dependencies || std::ranges::all_of(job.dependencies->jobs, [&](const model::JobDependency& one) {
-    return dependency_state(state, job.namespace_, one).verdict == met;
+DependencyState after_end(const WantedRun& wanted, const model::JobRun& run, std::uint64_t version) {
+  if (run.result == model::RunResult::skipped) return {not_needed, "was skipped"};
+  const bool has_succeeded = run.result == model::RunResult::succeeded;
+  const char* const description = has_succeeded ? "has succeeded" : run.is_failure() ? "has failed" : "was cancelled";
+  if (wanted.status == "jobFailed" ? run.is_failure() : wanted.status == "jobComplete" && has_succeeded)
+    return {met, description, {run.job_id, version, run.end_time}};
+  return {wanted.status == "jobFailed" ? not_needed : impossible, description};
+}
+
+// The version that is at the gate has not started.
+DependencyState at_gate(const state::State& state, const WantedRun& wanted, const model::JobGate& gate) {
+  if (gate.waits()) return {open, "is waiting itself"};
+  const model::JobRun run{.job_id = gate.job_id,
+                          .result = gate.skipped ? model::RunResult::skipped : model::RunResult::failed,
+                          .end_time = gate.stage_since.unix_ns};
+  DependencyState out = after_end(wanted, run, state::waiting_version(state, gate)->version);
+  if (!gate.skipped) out.description = "has a failed dependency";
+  return out;
+}
+
+// Judges a version by its allocations alone. Returns nullopt while they run, and when they have been collected.
+std::optional<model::JobRun> run_of_version(const state::State& state, model::Job version) {
+  std::vector<const model::Allocation*> allocs;
+  state.allocs_of_job(version.namespace_, version.id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (alloc->job != nullptr && alloc->job->version == version.version) allocs.push_back(alloc.get());
+    return true;
   });
+  version.status = model::JobStatus::dead;
+  auto run = model::finished_run(version, allocs);
+  return run && !run->alloc_id.empty() ? run : std::nullopt;
+}
+
+DependencyState of_earlier_version(const state::State& state, const WantedRun& wanted) {
+  std::vector<std::string> values;
+  for (const auto& [key, value] : wanted.meta) values.push_back(fmt::format("{} = \"{}\"", key, value));
+  DependencyState out{open, fmt::format("has no run with {}", fmt::join(values, " and ")), {}, true};
+  if (wanted.status == "jobRunning") return out;
+  state.job_versions(wanted.namespace_, wanted.job_id, [&](const state::Ref<model::Job>& version) {
+    if (version->stop || !agrees(*version, wanted)) return true;
+    const auto run = run_of_version(state, *version);
+    if (run) out = after_end(wanted, *run, version->version);
+    return !run;
+  });
+  return out;
+}
+
+DependencyState of_job(const state::State& state, const WantedRun& wanted, const model::Job& target) {
+  const auto gate = state::gate_of(state, target);
+  if (gate != nullptr && gate->stage != model::GateStage::placing &&
+      agrees(gate->update != nullptr ? *gate->update : target, wanted))
+    return at_gate(state, wanted, *gate);
+  if (!agrees(target, wanted)) return of_earlier_version(state, wanted);
+  const std::uint64_t version = target.stop && target.version > 0 ? target.previous_version() : target.version;
+  if (const auto run = state::finished_run(state, target)) return after_end(wanted, *run, version);
+  // The evaluation of another release's update keeps the job alive. Only a failure may still be retried.
+  if (state::has_waiting_update(gate.get()))
+    if (const auto run = run_of_version(state, target); run && run->result == model::RunResult::succeeded)
+      return after_end(wanted, *run, version);
+  if (wanted.status != "jobRunning") return {open, "has not finished"};
+  if (target.stop) return {impossible, "is stopped"};
+  return is_fully_serving(state, target) ? DependencyState{met, "is serving", {target.id, version}}
+                                         : DependencyState{open, "is not serving"};
+}
+
+struct Launch {
+  std::int64_t time = 0;
+  std::string job_id;
+  std::optional<model::JobRun> run{};  // as the parent remembers it
+};
+
+// Children that have not ended are hot, and the parent remembers the latest that have.
+std::optional<Launch> latest_launch(const state::State& state, const model::Job& parent, std::int64_t not_after) {
+  std::optional<Launch> out;
+  const auto consider = [&](const std::string& id, std::optional<model::JobRun> run) {
+    const auto time = launch_time(id, parent.id);
+    if (time && *time <= not_after && (!out || *time > out->time)) out = {*time, id, std::move(run)};
+  };
+  const auto history = state::run_history(state, parent);
+  if (history != nullptr)
+    for (const model::JobRun& run : history->runs) consider(run.job_id, run);
+  const auto consider_child = [&](const state::Ref<model::Job>& child) {
+    if (child->create_index > parent.create_index) consider(child->id, std::nullopt);
+    return true;
+  };
+  const std::string prefix = parent.id + std::string(launch_infix);
+  if (history != nullptr && !out)
+    state::State(state).jobs(parent.namespace_, prefix, consider_child);  // the copy frees the cold rows
+  else
+    state.hot_jobs(parent.namespace_, prefix, consider_child);
+  return out;
+}
+
+DependencyState of_launch(const state::State& state, const WantedRun& wanted, std::int64_t time,
+                          const model::Job& parent, const cron::TimeZones* zones) {
+  const auto launch = latest_launch(state, parent, time);
+  if (!launch || launch->time != time) {
+    // An earlier launch counts only if the schedule has none in between.
+    if (parent.stop) return {impossible, "is stopped"};
+    if (state::is_held(state, parent) || (parent.periodic && !parent.periodic->enabled))
+      return {impossible, "is not being launched"};
+    const auto last = state.periodic_launch(parent.namespace_, parent.id);
+    const WallTime registered{parent.submit_time};
+    const auto due = next_launch(parent, last != nullptr ? std::max(registered, last->launch) : registered, zones);
+    if (due && *due <= WallTime{0} + std::chrono::seconds(time)) return {open, "has not been launched yet"};
+  }
+  if (!launch) return {impossible, "has no launch of the same or an earlier time"};
+  DependencyState out{impossible, "has been collected"};
+  if (const auto child = state.job(parent.namespace_, launch->job_id))
+    out = agrees(*child, wanted) ? of_job(state, wanted, *child) : DependencyState{impossible, "has other metadata"};
+  else if (launch->run && wanted.meta.empty())
+    out = after_end(wanted, *launch->run, 0);
+  out.description += fmt::format(" (launch \"{}\")", launch->job_id);
+  return out;
+}
+
+}  // namespace
+
+WantedRun::WantedRun(const model::Job& waiting, const model::JobDependency& dependency)
+    : namespace_(waiting.namespace_),
+      job_id(dependency.name),
+      status(dependency.status),
+      launch(launch_time(waiting.id, waiting.parent_id)) {
+  for (const std::string& key : dependency.match) {
+    const auto found = waiting.meta.find(key);
+    meta[key] = found != waiting.meta.end() ? found->second : "";
+  }
+}
+
+std::string refusal_of_target(const model::Job& waiting, const model::Job& target,
+                              const model::JobDependency& dependency) {
+  return refusal(target, dependency.status, waiting.is_periodic() || launch_time(waiting.id, waiting.parent_id));
+}
+
+std::string launcher_key(const std::string& job_key) {
+  const std::size_t end = job_key.rfind(launch_infix);
+  return end == std::string::npos ? "" : job_key.substr(0, end);
+}
+
+DependencyState dependency_state(const state::State& state, const WantedRun& wanted, const cron::TimeZones* zones) {
+  const auto target = state.job(wanted.namespace_, wanted.job_id);
+  if (target == nullptr) return {open, "does not exist", {}, true};
+  if (std::string why = refusal(*target, wanted.status, wanted.launch.has_value()); !why.empty())
+    return {impossible, std::move(why)};
+  return wanted.launch && target->is_periodic() ? of_launch(state, wanted, *wanted.launch, *target, zones)
+                                                : of_job(state, wanted, *target);
 }
 
 std::optional<WallTime> dependency_deadline(const model::JobGate& gate, const model::Job& job) {

@@ -46,6 +46,7 @@ void GateLines::read_again(const state::State& state, const state::Touched& row,
     count_slot(state, key, visit);
     if (const std::string line = static_cast<char>(of_parent) + key; slots_.contains(line)) visit(line);
     judge_awaited(state, key, visit);
+    judge_awaited(state, launcher_key(key), visit);
   };
   if (row.table == state::Table::node_pools) {
     const std::string line = static_cast<char>(of_pool) + row.key;
@@ -55,6 +56,8 @@ void GateLines::read_again(const state::State& state, const state::Touched& row,
     if (const auto pool = state.row<state::NodePools>(row.key); !pool || !pool->batch_queue_config) queues_.erase(line);
   } else if (row.table == state::Table::job_gates) {
     read_job(row.key);
+  } else if (row.table == state::Table::run_histories) {
+    judge_awaited(state, row.key, visit);  // a launch may have been skipped
   } else if (row.table == state::Table::nodes ? !awaited_.empty() : !waiters_.empty() || !slots_.empty()) {
     visit_touched_jobs(state, row, read_job);
   } else if (row.table == state::Table::job_summaries && state.row<state::JobGates>(row.key) != nullptr) {
@@ -83,8 +86,9 @@ void GateLines::add(const state::State& state, const std::string& key, VisitLine
   const auto pool = state.row<state::NodePools>(job->node_pool);
   if (gate->stage == model::GateStage::dependency) {
     for (const model::JobDependency& one : dependencies_of(*job)) {
-      Awaited& awaited = awaited_[state::job_key(job->namespace_, one.name)][one.status];
-      if (awaited.by.empty()) awaited.state = dependency_state(state, job->namespace_, one);
+      const WantedRun wanted(*job, one);
+      Awaited& awaited = awaited_[state::job_key(job->namespace_, one.name)][wanted];
+      if (awaited.by.empty()) awaited.state = dependency_state(state, wanted, zones_);
       awaited.by.insert(waiter.line);
     }
   } else if (gate->stage == model::GateStage::limit) {
@@ -112,10 +116,11 @@ void GateLines::remove(const std::string& key, VisitLine visit) {
   const Order order{waiter.gate->create_index, key};
   if (waiter.gate->stage == model::GateStage::dependency) {
     for (const model::JobDependency& one : dependencies_of(*waiter.job)) {
-      const auto by_status = awaited_.try_emplace(state::job_key(waiter.job->namespace_, one.name)).first;
-      by_status->second[one.status].by.erase(waiter.line);
-      if (by_status->second[one.status].by.empty()) by_status->second.erase(one.status);
-      if (by_status->second.empty()) awaited_.erase(by_status);
+      const WantedRun wanted(*waiter.job, one);
+      const auto runs = awaited_.try_emplace(state::job_key(waiter.job->namespace_, one.name)).first;
+      runs->second[wanted].by.erase(waiter.line);
+      if (runs->second[wanted].by.empty()) runs->second.erase(wanted);
+      if (runs->second.empty()) awaited_.erase(runs);
     }
   } else if (waiter.gate->stage == model::GateStage::limit) {
     Slots& slots = slots_.at(waiter.line);
@@ -150,9 +155,8 @@ void GateLines::count_slot(const state::State& state, const std::string& key, Vi
 void GateLines::judge_awaited(const state::State& state, const std::string& key, VisitLine visit) {
   const auto found = awaited_.find(key);
   if (found == awaited_.end()) return;
-  const auto [namespace_, id] = namespace_and_id(key);
-  for (auto& [status, awaited] : found->second) {
-    const DependencyState before = std::exchange(awaited.state, dependency_state(state, namespace_, {id, status}));
+  for (auto& [wanted, awaited] : found->second) {
+    const DependencyState before = std::exchange(awaited.state, dependency_state(state, wanted, zones_));
     if (before.verdict != awaited.state.verdict)
       for (const std::string& line : awaited.by) visit(line);
   }

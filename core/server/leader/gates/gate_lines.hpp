@@ -6,7 +6,6 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,10 +14,6 @@
 #include "core/server/leader/gates/dependencies.hpp"
 
 namespace core::server {
-
-inline std::span<const model::JobDependency> dependencies_of(const model::Job& job) {
-  return job.dependencies ? job.dependencies->jobs : std::span<const model::JobDependency>();
-}
 
 class GateLines {
  public:
@@ -48,6 +43,8 @@ class GateLines {
   /// Takes the name of a line that may be able to move.
   using VisitLine = base::FunctionRef<void(std::string_view)>;
 
+  explicit GateLines(const cron::TimeZones* zones) : zones_(zones) {}
+
   void read_all(const state::State& state, VisitLine visit);
   void read_again(const state::State& state, const state::Touched& row, VisitLine visit);
 
@@ -58,7 +55,7 @@ class GateLines {
   const Waiter& waiter(const Order& order) const { return waiters_.at(order.second); }
   /// `job` must wait for its dependencies.
   const DependencyState& state_of(const model::Job& job, const model::JobDependency& dependency) const {
-    return awaited_.at(state::job_key(job.namespace_, dependency.name)).at(dependency.status).state;
+    return awaited_.at(state::job_key(job.namespace_, dependency.name)).at({job, dependency}).state;
   }
 
  private:
@@ -72,11 +69,12 @@ class GateLines {
   void count_slot(const state::State& state, const std::string& key, VisitLine visit);
   void judge_awaited(const state::State& state, const std::string& key, VisitLine visit);
 
-  std::map<std::string, Waiter> waiters_;                          // by job key
-  std::map<std::string, std::map<std::string, Awaited>> awaited_;  // by job key and status
-  std::map<std::string, Slots> slots_;                             // by line, while a child waits or runs
-  std::map<std::string, std::string> slot_holders_;                // a child's key to its parent's line
-  std::map<std::string, Queue> queues_;                            // by line, while the pool has a queue
+  const cron::TimeZones* zones_;
+  std::map<std::string, Waiter> waiters_;                        // by job key
+  std::map<std::string, std::map<WantedRun, Awaited>> awaited_;  // by job key
+  std::map<std::string, Slots> slots_;                           // by line, while a child waits or runs
+  std::map<std::string, std::string> slot_holders_;              // a child's key to its parent's line
+  std::map<std::string, Queue> queues_;                          // by line, while the pool has a queue
 };
 
 }  // namespace core::server

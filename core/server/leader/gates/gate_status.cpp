@@ -18,8 +18,7 @@ std::string unmet_dependencies(const state::State& state, const model::Job& job)
   std::vector<std::string> unmet;
   if (job.dependencies)
     for (const model::JobDependency& one : job.dependencies->jobs)
-      if (const auto found = dependency_state(state, job.namespace_, one);
-          found.verdict != DependencyState::Verdict::met)
+      if (const auto found = dependency_state(state, {job, one}); found.verdict != DependencyState::Verdict::met)
         unmet.push_back(fmt::format("job \"{}\" {}", one.name, found.description));
   return unmet.empty() ? "all have just been met" : fmt::to_string(fmt::join(unmet, ", "));
 }
@@ -42,6 +41,7 @@ bool has_full_line(const state::State& state, const model::Job& periodic) {
 GateStatus gate_status(const state::State& state, const model::JobGate& gate, WallTime now) {
   const auto job = state::waiting_version(state, gate);
   const bool is_update = gate.update != nullptr;
+  if (gate.skipped) return {(is_update ? "The update was skipped: " : "The job was skipped: ") + gate.description};
   if (gate.stage == model::GateStage::failed || job == nullptr)
     return {(is_update ? "The update was not applied: " : "The job did not start: ") + gate.description};
   if (gate.stage == model::GateStage::dependency)

@@ -17,7 +17,8 @@ namespace {
 
 using model::GateStage;
 
-constexpr std::size_t max_gate_changes = 256;  // in one log entry
+constexpr std::size_t max_gate_changes = 256;     // in one log entry
+constexpr Duration upgrade_check_interval = 10s;  // until an update of level 5 can get its version
 
 class Recount final : public world::Work {
  public:
@@ -52,18 +53,39 @@ class LineMoves {
 
   void check_dependencies(const Waiter& waiter) {
     if (waiter.gate->stage != GateStage::dependency) return move(waiter, GateStage::open);
+    using enum DependencyState::Verdict;
+    const model::JobGate& gate = *waiter.gate;
     const model::Job& job = *waiter.job;
-    std::string unmet;
-    for (const model::JobDependency& one : dependencies_of(job)) {
-      const DependencyState& found = lines_.state_of(job, one);
-      if (found.verdict == DependencyState::Verdict::met) continue;
-      unmet = fmt::format("job \"{}\" {}", one.name, found.description);
-      if (found.verdict == DependencyState::Verdict::impossible)
-        return move(waiter, GateStage::failed,
-                    fmt::format("a dependency on {} cannot be met, because {}", one.status, unmet));
+    const bool knows_admissions = leader_.knows(state::level_of_admissions);
+    if (gate.update != nullptr && !gate.update->is_unapplied_update()) {
+      if (knows_admissions)
+        return changes_.push_back({.namespace_ = gate.namespace_,
+                                   .job_id = gate.job_id,
+                                   .gate_index = gate.modify_index,
+                                   .stores_update = true});
+      out_.again = now_.instant + upgrade_check_interval;
     }
-    if (unmet.empty()) return move(waiter, stage_after(waiter));
-    out_.alarm = dependency_deadline(*waiter.gate, job).value_or(WallTime{});
+    const model::JobDependency* decisive = nullptr;
+    DependencyState found{met, {}};
+    std::vector<model::DependencyRun> runs;
+    for (const model::JobDependency& one : dependencies_of(job)) {
+      const DependencyState& own = lines_.state_of(job, one);
+      runs.push_back(own.run);
+      if (own.verdict <= found.verdict) continue;
+      decisive = &one;
+      found = own;
+    }
+    if (decisive == nullptr) {
+      move(waiter, stage_after(waiter));
+      if (knows_admissions) changes_.back().met_by = std::move(runs);
+      return;
+    }
+    const std::string unmet = fmt::format("job \"{}\" {}", decisive->name, found.description);
+    if (found.verdict == not_needed && knows_admissions) return skip(waiter, "it is not needed, because " + unmet);
+    if (found.verdict != open)
+      return move(waiter, GateStage::failed,
+                  fmt::format("a dependency on {} cannot be met, because {}", decisive->status, unmet));
+    out_.alarm = dependency_deadline(gate, job).value_or(WallTime{});
     if (out_.alarm.is_set() && out_.alarm <= now_.wall)
       move(waiter, GateStage::failed,
            fmt::format("a dependency timed out after {}, because {}",
@@ -163,6 +185,13 @@ class LineMoves {
       change.eval->status_description = change.description;
     }
     changes_.push_back(std::move(change));
+  }
+
+  void skip(const Waiter& waiter, std::string description) {
+    move(waiter, GateStage::failed, std::move(description));
+    state::GateChange& change = changes_.back();
+    change.skipped = true;
+    if (change.eval) change.eval->status = model::EvalStatus::canceled;
   }
 
   Now now_;

@@ -13,7 +13,8 @@ namespace core::server {
 
 class Gates : public Reconciler {
  public:
-  explicit Gates(Leader& leader) : Reconciler(leader, {.gathering = {}, .keys_a_wake = 256}) {}
+  explicit Gates(Leader& leader)
+      : Reconciler(leader, {.gathering = {}, .keys_a_wake = 256}), lines_(leader.config().jobs.time_zones.get()) {}
 
   void add_metrics(std::vector<base::Metric>& out) const;
 
