@@ -98,9 +98,11 @@ class ManagedMembersTest(ManagedCase):
             machine.start()
             wait_until(lambda: not self.problems() and one.read("/v1/operator/autopilot/health")["Healthy"], "all is well")
         # Calls that are under way fail with their server.
-        self.assertNotRegex("\n".join(warnings_of(one, two, three, client)), r'-encrypt|Refuting|node allocations: error="rpc error: EOF')
+        self.assertNotRegex("\n".join(warnings_of(one, two, three, client)),
+                            r'-encrypt|Refuting|node allocations: error="rpc error: EOF')
         for machine in (one, two, three, client):
-            wait_until(lambda: one.attempt("node", "meta", "read", "-node-id", one.nodes()[machine.name]["ID"])[0] == 0, "it answers")
+            wait_until(lambda: one.attempt("node", "meta", "read", "-node-id", one.nodes()[machine.name]["ID"])[0] == 0,
+                       "it answers")
         of_restarts = warnings_of(one, two, three, client)
         one.type("cluster", "ca", "rotate")
 

@@ -54,7 +54,8 @@ class ManagedTest(ManagedCase):
         self.succeeds(new.set_up("join", NOMAD_JOIN_TOKEN=once))
         os.remove(f"{new.data}/cluster/credentials.json")  # as if the answer had been lost
         self.succeeds(new.set_up("join", "-token-file", self.write("token", f"\ufeff{once[:40]}\r\n{once[40:]}")))
-        self.assertEqual(sorted(os.listdir(f"{new.data}/cluster")), ["ca.pem", "cert.pem", "credentials.json", "key.pem", "machine.json"])
+        self.assertEqual(sorted(os.listdir(f"{new.data}/cluster")),
+                         ["ca.pem", "cert.pem", "credentials.json", "key.pem", "machine.json"])
         self.fails(self.machine("late").set_up("join", stdin=once), "used up")
         self.assertIn("1 of 1", two.type("cluster", "token", "list"))
         reusable = self.token()
