@@ -34,6 +34,8 @@ bool was_cut_short(const Allocation& alloc, const TaskGroup& group) {
 }
 
 std::string failure_cause(const Allocation& alloc) {
+  if (alloc.client_status != ClientStatus::failed && alloc.desired_transition.cut_off)
+    return fmt::format("The drain of node \"{}\" stopped the run before it finished", alloc.node_name);
   if (alloc.client_status != ClientStatus::failed) return fmt::format("Node \"{}\" was lost", alloc.node_name);
   for (const auto& [name, task] : alloc.task_states) {
     if (!task.failed) continue;
@@ -103,7 +105,8 @@ RunResult attempt_result(const Allocation& alloc) {
   const TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
   if (group == nullptr) return RunResult::cancelled;
   if (has_timed_out(alloc)) return RunResult::timed_out;
-  return was_cut_short(alloc, *group) ? RunResult::cancelled : RunResult::succeeded;
+  if (!was_cut_short(alloc, *group)) return RunResult::succeeded;
+  return alloc.desired_transition.cut_off ? RunResult::failed : RunResult::cancelled;
 }
 
 std::optional<JobRun> finished_run(const Job& job, std::span<const Allocation* const> allocs) {

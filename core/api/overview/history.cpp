@@ -58,7 +58,8 @@ std::string change_text(const model::HistoryEntry& entry) {
     case Kind::launched:
       return "A launch was forced";
     case Kind::alloc_stopped:
-      return fmt::format("Allocation {:.8} was stopped", entry.detail);
+      return fmt::format("Allocation {:.8} was stopped{}", entry.detail,
+                         entry.author ? "" : " at the deadline of a drain");
     case Kind::deployed:
       return fmt::format("Version {} was deployed", entry.version);
     case Kind::deployment_failed:

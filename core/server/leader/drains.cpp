@@ -5,6 +5,7 @@
 
 #include "core/model/serving.hpp"
 #include "core/model/volume_use.hpp"
+#include "core/scheduler/batch_work.hpp"
 #include "core/scheduler/pacing.hpp"
 #include "core/server/leader/job_rows.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
@@ -58,6 +59,13 @@ bool is_forced_off(Now now, const state::State& state, const model::Allocation& 
   return known->second < node.modify_index;
 }
 
+// Whether the drain ends work that is not repeated elsewhere.
+bool cuts_off(const model::Allocation& alloc, const model::Node& node, WallTime now) {
+  if (alloc.server_terminal() || alloc.desired_transition.cut_off || !alloc.next_allocation.empty()) return false;
+  return alloc.job->is_batch() ? scheduler::ends_batch_work(node, now)
+                               : alloc.job->is_sysbatch() && node.drain_strategy->is_over(now);
+}
+
 }  // namespace
 
 void Drains::all_keys(VisitKey visit) {
@@ -102,7 +110,11 @@ Decision Drains::decide_job(Now now, const std::string& key) const {
     out.waits = true;
     own_job = alloc->job;
     const bool is_late = node->drain_strategy->is_over(now.wall);
-    if (is_forced_off(now, state(), *alloc, *node, seen)) command.transitions[alloc->id].migrate = true;
+    if (is_forced_off(now, state(), *alloc, *node, seen)) {
+      command.transitions[alloc->id].migrate = true;
+      command.transitions[alloc->id].cut_off =
+          cuts_off(*alloc, *node, now.wall) && leader().knows(state::level_of_admissions);
+    }
     if (!is_late && turn == DrainTurn::paced) paced.insert(alloc->id);
     if (!is_late && node->drain_strategy->force_deadline.is_set()) out.set_alarm(node->drain_strategy->force_deadline);
   }
