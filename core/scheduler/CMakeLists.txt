@@ -8,10 +8,10 @@ target_sources(core_scheduler
     spread.cpp system.cpp in_service.cpp system_survey.cpp version.cpp volumes.cpp
     disruption.cpp scale_in.cpp sticky_volumes.cpp
     device_matching.cpp device_requests.cpp device_rule.cpp
-    balance.cpp movable.cpp rebalance.cpp
+    balance.cpp fit_outlook.cpp movable.cpp rebalance.cpp
   PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES
     device_matching.hpp device_requests.hpp device_rule.hpp
-    balance.hpp movable.hpp rebalance.hpp
+    balance.hpp fit_outlook.hpp movable.hpp rebalance.hpp
     applier.hpp attempt.hpp capacity.hpp cluster.hpp constraint.hpp disconnect.hpp distinct.hpp exclusions.hpp feasibility.hpp holdings.hpp
     job_diff.hpp pass.hpp preemption.hpp property_use.hpp reconcile.hpp reschedule.hpp rollout.hpp scheduler.hpp selector.hpp spread.hpp
     batch_work.hpp canaries.hpp claims.hpp follow_ups.hpp instances.hpp progress.hpp repair.hpp repair_versions.hpp update_rule.hpp updates.hpp

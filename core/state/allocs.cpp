@@ -106,12 +106,22 @@ void Apply::update_alloc_from_client(const model::Allocation& reported, const Re
 Apply::Error Apply::on(const UpdateDesiredTransition& command) {
   if (auto error = check_evals(command.evals); !error.empty()) return error;
   std::map<std::string, bool> changed;  // by job, before this command
+  std::set<std::string> cut_off;        // jobs
   for (const auto& [id, what] : command.transitions) {
     const auto* row = tables_.allocs().find(id);
     if (row == nullptr) continue;
     const auto [job, is_new] = changed.try_emplace(job_key(row->value->namespace_, row->value->job_id));
     if (is_new) job->second = has_job_changed(job->first, command.chosen_at_index);
-    if (!job->second) wish(id, what);
+    if (job->second) continue;
+    if (const model::Job* const own = row->value->job.get();
+        what.cut_off && own != nullptr && cut_off.insert(job->first).second)
+      record({model::HistoryKind::alloc_stopped, own->namespace_, own->id, own->version, id});
+    wish(id, what);
+  }
+  for (const model::Evaluation& eval : command.evals) {
+    const auto* const job =
+        command.waits_for_slot ? tables_.rows<Jobs>().find(job_key(eval.namespace_, eval.job_id)) : nullptr;
+    if (job != nullptr && job->value->status == model::JobStatus::dead) wait_for_slot(eval);
   }
   put_evals(command.evals);
   return {};

@@ -17,6 +17,13 @@ Ref<typename Of::Value> hot_row(const Tables& tables, std::string_view key) {
   return row != nullptr ? row->value : nullptr;
 }
 
+// A dead parent may be cold, and the result must not depend on that.
+std::int32_t inherited_limit(const Tables& tables, const model::Job& job) {
+  const auto parent = job.parent_id.empty() ? nullptr : hot_row<Jobs>(tables, job_key(job.namespace_, job.parent_id));
+  if (parent != nullptr && parent->status != model::JobStatus::dead) return max_concurrent_of(*parent);
+  return job.dispatched && job.parameterized_job ? job.parameterized_job->max_concurrent : 0;
+}
+
 // Gives a waiting update the new count of each scaled group whose count it does not change itself.
 model::JobGate with_counts(model::JobGate gate, const model::Job& before, const model::Job& scaled) {
   auto update = std::make_shared<model::Job>(*gate.update);
@@ -166,14 +173,7 @@ bool Apply::pass_to_gate(const RegisterJob& command, const Ref<model::Job>& befo
 
 void Apply::begin_wait(const model::Job& job, const std::string& eval_id, bool skips_dependencies) {
   model::JobGate gate;
-  // A dead parent may be cold, and the result must not depend on that.
-  if (const auto parent =
-          job.parent_id.empty() ? nullptr : hot_row<Jobs>(tables_, job_key(job.namespace_, job.parent_id));
-      parent != nullptr && parent->status != model::JobStatus::dead)
-    gate.max_concurrent = max_concurrent_of(*parent);
-  else if (job.dispatched && job.parameterized_job)
-    gate.max_concurrent = job.parameterized_job->max_concurrent;
-
+  gate.max_concurrent = inherited_limit(tables_, job);
   if (job.dependencies && !skips_dependencies)
     gate.stage = model::GateStage::dependency;
   else if (gate.max_concurrent > 0)
@@ -224,6 +224,9 @@ void Apply::change_gate(const model::JobGate& before, const GateChange& change, 
     put_row<JobGates>(std::move(gate));
   }
   const auto job = hot_row<Jobs>(tables_, key);
+  // Scaling may have made a newer version of a job that waits.
+  if (job != nullptr && job->admission != nullptr && before.update == nullptr)
+    for (model::Evaluation& eval : evals) eval.job_modify_index = job->job_modify_index;
   if (!waits_for_dependencies(&before) || job == nullptr) return;
   if (change.stage == model::GateStage::failed)
     return record_wait(before, change.skipped ? not_needed : dependencies_failed, change.description);
@@ -240,6 +243,39 @@ void Apply::change_gate(const model::JobGate& before, const GateChange& change, 
   record_wait(before, dependencies_met);
 }
 
+// The child gets a new gate at the end of its parent's line, where `eval` waits with it. The caller stores `eval`.
+void Apply::wait_for_slot(const model::Evaluation& eval) {
+  const std::string key = job_key(eval.namespace_, eval.job_id);
+  const auto job = hot_row<Jobs>(tables_, key);
+  const auto before = gate_of(key);
+  if (job == nullptr || job->parent_id.empty() || job->stop || tables_.job_use(key).live_allocs > 0 ||
+      (before != nullptr && before->stage != model::GateStage::placing))
+    return;
+  drop_gate(key);
+  std::vector<model::Evaluation> blocked;
+  for_each_prefixed(tables_.evals_by_job(), pair_key(key, ""), [&](const Ref<model::Evaluation>& one) {
+    if (one->status == model::EvalStatus::blocked) blocked.push_back(*one);
+    return true;
+  });
+  for (model::Evaluation& one : blocked) {
+    one.status = model::EvalStatus::canceled;
+    one.status_description = "canceled because the job waits for a slot again";
+    store_eval(std::move(one));
+  }
+  if (model::JobSummary* const summary = summary_of(key))
+    for (auto& [name, group] : summary->summary) group.queued = 0;
+  put_row<JobGates>({.namespace_ = job->namespace_,
+                     .job_id = job->id,
+                     .stage = model::GateStage::limit,
+                     .eval_id = eval.id,
+                     .since = time_,
+                     .stage_since = time_,
+                     .max_concurrent = std::max(inherited_limit(tables_, *job), 1),
+                     .description = {},
+                     .update = nullptr,
+                     .source = nullptr});
+}
+
 Apply::Error Apply::on(const ChangeGates& command) {
   for (const GateChange& change : command.changes)
     if (change.eval)
@@ -247,10 +283,18 @@ Apply::Error Apply::on(const ChangeGates& command) {
   for (const GateChange& change : command.changes) {
     const std::string key = job_key(change.namespace_, change.job_id);
     const auto before = gate_of(key);
-    if (before == nullptr || before->modify_index != change.gate_index) continue;
+    if ((before != nullptr ? before->modify_index : 0) != change.gate_index) continue;
     std::vector<model::Evaluation> evals;
     if (change.eval) evals.push_back(*change.eval);
-    change_gate(*before, change, evals);
+    if (change.returns_slot) {
+      const JobUse use = tables_.job_use(key);
+      if (evals.empty() || use.live_allocs > 0 || use.blocked_evals == 0) continue;  // it has been placed since
+      wait_for_slot(evals.front());
+    } else if (before != nullptr) {
+      change_gate(*before, change, evals);
+    } else {
+      continue;
+    }
     put_evals(evals);
     unsettled_jobs_[key];
   }

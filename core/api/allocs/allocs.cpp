@@ -7,6 +7,7 @@
 #include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/status_order.hpp"
+#include "core/server/leader/gates/gate_status.hpp"
 #include "core/state/watch.hpp"
 
 namespace core::api {
@@ -85,8 +86,11 @@ Outcome allocation_stop(Call& call) {
   transition.migrate = true;
   if (call.query.flag("no_shutdown_delay")) transition.no_shutdown_delay = true;
   if (call.query.flag("reschedule")) transition.reschedule = true;
+  state::UpdateDesiredTransition command{{{alloc->id, transition}}, {eval}, call.now.wall};
+  // The evaluation would place a finished sysbatch job on the nodes that have joined since.
+  command.waits_for_slot = job->is_sysbatch() && call.view.knows_admissions() && server::has_limit(call.state(), *job);
   const bool pretty = call.query.pretty();
-  return Write{state::UpdateDesiredTransition{{{alloc->id, transition}}, {eval}, call.now.wall},
+  return Write{std::move(command),
                [eval_id = eval.id, pretty](std::uint64_t index, const state::Applied& applied, const state::State&) {
                  if (!applied.error.empty()) return failure(500, applied.error);
                  return written({{"EvalID", eval_id}}, index, pretty);

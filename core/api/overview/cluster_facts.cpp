@@ -126,6 +126,17 @@ std::vector<const model::Node*> ClusterFacts::withdrawn_nodes_for(const model::J
   return out;
 }
 
+std::optional<scheduler::Misfit> ClusterFacts::misfit_of(const model::Job& job, scheduler::Outlook outlook) {
+  if (has_tried_too_many_nodes() || !spend_on_row(call_.budget)) return std::nullopt;
+  auto out = scheduler::find_misfit(call_.state(), job, outlook);
+  const std::size_t tried = out ? call_.state().node_count() : 1;  // most searches that succeed end at once
+  nodes_tried_ += tried;
+  call_.budget.spend(20 * tried);
+  return out;
+}
+
+bool ClusterFacts::has_tried_too_many_nodes() const { return nodes_tried_ > max_ready_nodes_returned; }
+
 std::string ClusterFacts::outage_text(const model::Allocation& alloc) {
   const Outage* const outage = may_read_nodes() ? outage_of(alloc.node_id) : nullptr;
   const std::int64_t others = outage != nullptr ? std::ssize(outage->nodes) - 1 : 0;

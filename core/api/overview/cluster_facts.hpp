@@ -13,6 +13,7 @@
 
 #include "core/api/call.hpp"
 #include "core/model/capacity.hpp"
+#include "core/scheduler/fit_outlook.hpp"
 
 namespace core::api {
 
@@ -58,6 +59,9 @@ class ClusterFacts {
   /// Returns the draining, ineligible and impaired nodes in the job's node pool and datacenters, within the same limit.
   /// Returns none if the caller may not read nodes.
   std::vector<const model::Node*> withdrawn_nodes_for(const model::Job& job);
+  /// Returns scheduler::find_misfit(), or nullopt once the request has tried too many nodes.
+  std::optional<scheduler::Misfit> misfit_of(const model::Job& job, scheduler::Outlook outlook);
+  bool has_tried_too_many_nodes() const;
   /// Says that the allocation's node stopped sending heartbeats, and how many others did so with it.
   std::string outage_text(const model::Allocation& alloc);
   /// Whether an allocation of the job has not ended, and its node is down, disconnected or gone.
@@ -80,6 +84,7 @@ class ClusterFacts {
   std::map<Place, std::vector<ReadyNode>> ready_nodes_;               // filled with `rooms_`
   std::map<Place, std::vector<const model::Node*>> withdrawn_nodes_;  // filled with `rooms_`
   std::size_t nodes_returned_ = 0;
+  std::size_t nodes_tried_ = 0;
   std::optional<std::set<std::pair<std::string_view, std::string_view>>> unreachable_jobs_;  // namespace and ID
   std::optional<bool> has_consul_;
 };

@@ -8,12 +8,12 @@
 
 #include "core/api/overview/alloc_problems.hpp"
 #include "core/api/overview/deployment_problems.hpp"
+#include "core/api/overview/line_problems.hpp"
 #include "core/api/overview/run_problems.hpp"
 #include "core/api/overview/tested_causes.hpp"
 #include "core/api/overview/unplaced.hpp"
 #include "core/api/overview/waits.hpp"
 #include "core/scheduler/roster.hpp"
-#include "core/server/leader/gates/gate_status.hpp"
 #include "core/state/gates.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/runs.hpp"
@@ -104,7 +104,7 @@ class Diagnosis {
     const auto has_queued = [](const auto& group) { return group.second.queued > 0; };
     if ((summary != nullptr && std::ranges::any_of(summary->summary, has_queued)) ||
         (deployment_ != nullptr && deployment_->status == model::DeploymentStatus::failed) ||
-        cluster_.has_unreachable_allocs(job_))
+        cluster_.has_unreachable_allocs(job_) || (job_.runs_to_completion() && may_be_cut_off(call_, job_)))
       return false;
     groups_ = std::move(groups);
     out_.running = out_.serving = steady;
@@ -115,10 +115,14 @@ class Diagnosis {
   void count_allocs() {
     const scheduler::AllocList current = read_current_allocs(call_, job_);
     for (const model::Allocation* alloc : current) {
-      if (!alloc->server_terminal())
+      if (auto problem = cut_off_problem(job_, *alloc)) {
+        ++out_.failing;
+        add_problem(out_.problems, std::move(*problem));
+      } else if (!alloc->server_terminal()) {
         count(*alloc);
-      else if (alloc->client_status == model::ClientStatus::lost)
+      } else if (alloc->client_status == model::ClientStatus::lost) {
         note_lost(*alloc);
+      }
     }
     if (call_.state().shortlists().draining_nodes().empty()) return;
     for (const GroupWait& wait : waits_of(call_.state(), job_, current)) {
@@ -203,7 +207,8 @@ class Diagnosis {
       out_.unplaced += unplaced;
       const Shortage shortage{queued, unplaced, runs_nowhere, own.newest_index, own.lost};
       if (auto problem = unplaced_problem(call_, cluster_, job_, group, shortage)) {
-        out_.problems.push_back(std::move(*problem));
+        if (auto kept = unless_line_moves(call_, cluster_, job_, std::move(*problem)))
+          out_.problems.push_back(std::move(*kept));
       } else if (own.lost != nullptr && (runs_nowhere || unplaced > queued)) {
         out_.problems.push_back(judge_.unreachable(*own.lost));
         out_.problems.back().own_count = unplaced;
@@ -272,7 +277,7 @@ class Diagnosis {
 };
 
 bool may_have_failed(const Call& call, const model::Job& job) {
-  if (has_time_limit(job)) return true;
+  if (has_time_limit(job) || may_be_cut_off(call, job)) return true;
   const auto summary = call.state().job_summary(job.namespace_, job.id);
   if (state::gate_of(call.state(), job) != nullptr) return true;
   return summary != nullptr && std::ranges::any_of(summary->summary, [](const auto& group) {
@@ -289,7 +294,9 @@ bool is_old_dispatch(const Call& call, const model::Job& child) {
 }
 
 void take_deleted_run(const model::Job& parent, const model::JobRun& run, JobHealth& out) {
-  const char* const other = run.result == model::RunResult::succeeded ? "complete" : "stopped";
+  const char* const other = run.result == model::RunResult::succeeded ? "complete"
+                            : run.result == model::RunResult::skipped ? "skipped"
+                                                                      : "stopped";
   out.last_run = {run.job_id, run.is_failure() ? "failed" : other, run.launch_time};
   if (!run.is_failure() || parent.is_parameterized()) return;
   out.problems.push_back(failed_run_problem(parent, run));
@@ -321,10 +328,12 @@ JobHealth parent_health(const Call& call, const model::Job& parent, ClusterFacts
     const model::Job* job = nullptr;
     state::Ref<model::Job> owner{};
   } last;
+  ChildLine line(call, parent);
   const auto look_at = [&](const model::Job& child, state::Ref<model::Job> owner) {
     if (child.parent_id != parent.id) return spend_on_row(call.budget);
     if (child.status != model::JobStatus::dead) {
       add_child(child);
+      line.add(child);
       if (auto problem = overdue_run(call, parent, child)) add_problem(out.problems, std::move(*problem));
       return spend_on_row(call.budget);
     }
@@ -334,6 +343,7 @@ JobHealth parent_health(const Call& call, const model::Job& parent, ClusterFacts
     return spend_on_row(call.budget);
   };
   call.state().scan_jobs(parent.namespace_, parent.id + "/", look_at);
+  if (auto problem = line.problem()) add_problem(out.problems, std::move(*problem));
   const model::JobRun* const recorded = last_recorded_run(call, parent);
   const bool is_deleted = recorded != nullptr &&
                           (last.job == nullptr || recorded->launch_index > last.job->create_index) &&
@@ -348,23 +358,22 @@ JobHealth parent_health(const Call& call, const model::Job& parent, ClusterFacts
   return out;
 }
 
-void take_gate(const Call& call, const model::Job& job, const model::JobGate& gate, JobHealth& out) {
+void take_gate(const Call& call, ClusterFacts& cluster, const model::Job& job, const model::JobGate& gate,
+               JobHealth& out) {
+  auto problem = gate_problem(call, cluster, job, gate);
   // The failures of an earlier run say nothing about the one that waits.
-  if (gate.blocks())
-    out = gate.waits() ? JobHealth{.health = "starting", .label = "waiting"}
-                       : JobHealth{.health = "failing", .label = "failed"};
-  if (gate.stage != model::GateStage::failed) return;
-  out.problems.push_back(job_problem(
-      job, "dependency-failed", "Dependency failed",
-      server::gate_status(call.state(), gate, call.now.wall).description + ". Submit the job again to retry.",
-      gate.stage_since.unix_ns));
-  out.problems.back().is_critical = gate.blocks();
+  if (gate.blocks() && gate.skipped)
+    out = {.health = job.runs_to_completion() ? "complete" : "stopped", .label = "skipped"};
+  else if (gate.blocks())
+    out = {.health = problem && problem->is_critical ? "failing" : "starting",
+           .label = gate.waits() ? "waiting" : "failed"};
+  if (problem) out.problems.push_back(std::move(*problem));
 }
 
 JobHealth judge_job(const Call& call, const model::Job& job, ClusterFacts& cluster, HealthDetail detail) {
   if (job.stop) return {.health = "stopped", .label = "stopped"};
   JobHealth out = has_children(job) ? parent_health(call, job, cluster) : Diagnosis(call, job, cluster).run(detail);
-  if (const auto gate = state::gate_of(call.state(), job)) take_gate(call, job, *gate, out);
+  if (const auto gate = state::gate_of(call.state(), job)) take_gate(call, cluster, job, *gate, out);
   if (!state::is_held(call.state(), job)) return out;
   out.label = out.health = "held";
   out.problems.push_back(job_problem(job, "held", "Job is held",
@@ -398,7 +407,7 @@ bool has_completed_cleanly(const Call& call, const model::Job& job) {
   };
   return state::gate_of(call.state(), job) == nullptr && summary != nullptr && !summary->held &&
          std::ranges::all_of(summary->summary, is_clean) &&
-         call.state().latest_deployment(job.namespace_, job.id) == nullptr;
+         call.state().latest_deployment(job.namespace_, job.id) == nullptr && !may_be_cut_off(call, job);
 }
 
 int urgency_rank(const JobHealth& health) {

@@ -14,7 +14,7 @@ namespace core::api {
 /// A child of a periodic or parameterized job that has ended.
 struct FinishedRun {
   std::string job_id{};
-  std::string_view result{};  // "complete", "failed" or "stopped"; empty if no child has ended
+  std::string_view result{};  // "complete", "failed", "stopped" or "skipped"; empty if no child has ended
   std::int64_t time = 0;      // of its launch, in Unix nanoseconds
 };
 

@@ -31,28 +31,57 @@ std::optional<Problem> timeout_problem(const model::Allocation& alloc) {
               {.log_task = main != group->tasks.end() ? main->name : ""}});
 }
 
-// The schedule shows the skip even in a cluster that records no runs yet.
-std::optional<Problem> overdue_run(const Call& call, const model::Job& parent, const model::Job& child) {
-  if (!parent.is_periodic() || !parent.periodic->prohibit_overlap || state::is_held(call.state(), parent))
+// Only a drain stops an allocation without an author.
+bool may_be_cut_off(const Call& call, const model::Job& job) {
+  bool found = false;
+  call.state().history_of(job.namespace_, job.id, [&](const state::Ref<model::HistoryEntry>& entry) {
+    found = entry->kind == model::HistoryKind::alloc_stopped && entry->author == nullptr &&
+            entry->index > job.job_modify_index;
+    return !found;
+  });
+  return found;
+}
+
+std::optional<Problem> cut_off_problem(const model::Job& job, const model::Allocation& alloc) {
+  if (!alloc.desired_transition.cut_off || !alloc.client_terminal() || alloc.job->version != job.version ||
+      model::attempt_result(alloc) != model::RunResult::failed)
     return std::nullopt;
+  return alloc_problem(
+      alloc, {"run-cut-off",
+              "Run was cut off",
+              "",
+              fmt::format("The drain of node \"{}\" stopped group \"{}\" before it finished, and it is not repeated.",
+                          alloc.node_name, alloc.task_group),
+              alloc.modify_time,
+              {.advice = fmt::format("To run it again, use \"nomad job retry {}\".", job.id)}});
+}
+
+// The schedule shows the skip even in a cluster that records no runs yet.
+std::optional<WallTime> launch_due_after(const Call& call, const model::Job& parent, const model::Job& child) {
+  if (state::is_held(call.state(), parent)) return std::nullopt;
   const WallTime since{std::max(parent.submit_time, child.submit_time)};
   const auto due = server::next_launch(parent, since, call.view.job_limits().time_zones.get());
-  if (!due || call.now.wall <= *due) return std::nullopt;
+  return due && *due < call.now.wall ? due : std::nullopt;
+}
+
+std::optional<Problem> overdue_run(const Call& call, const model::Job& parent, const model::Job& child) {
+  if (!parent.is_periodic() || !parent.periodic->prohibit_overlap) return std::nullopt;
+  const auto due = launch_due_after(call, parent, child);
+  if (!due) return std::nullopt;
   Problem out =
       job_problem(child, "run-overdue", "Launches are skipped",
                   fmt::format("The run \"{}\" has not ended, so prohibit_overlap has skipped every launch from {} on.",
                               child.id, describe::wall_time_text(*due)),
                   due->unix_ns);
   out.is_critical = false;
-  out.facts.advice = "If the run hangs, stop it. A group's max_run_duration ends such runs automatically.";
+  out.facts.advice = hanging_run_advice;
   return out;
 }
 
 const model::JobRun* last_recorded_run(const Call& call, const model::Job& parent) {
   const auto history = state::run_history(call.state(), parent);
   if (history == nullptr) return nullptr;
-  const auto found =
-      std::ranges::find_if(history->runs, [](const auto& run) { return run.result != model::RunResult::skipped; });
+  const auto found = std::ranges::find_if(history->runs, [](const auto& run) { return !run.job_id.empty(); });
   return found != history->runs.end() ? &*found : nullptr;
 }
 

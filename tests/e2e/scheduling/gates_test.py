@@ -12,6 +12,7 @@ from support import wait_until
 QUICK = 'update { min_healthy_time = "100ms" }'
 NO_RETRY = "reschedule {\n attempts = 0\n unlimited = false\n}"
 SINGLE = "server {\n enabled = true\n bootstrap_expect = 1\n}\nclient {\n enabled = true\n}\n"
+PATIENT = 'constraint_timeout = "1h"\n'  # lets a job without a node hold up its queue
 FAIR = """dynamic_priority {
   calc_interval = "1h"
   tenant_fairshare {
@@ -104,8 +105,8 @@ class DependenciesTest(GateCase):
         self.says(0, "job", "scale", "web", "2")
         self.assertNotIn("Dependencies", self.dev.read("/v1/job/web"))
         self.write("go", "")
-        wait_until(lambda: [one["JobVersion"] for one in self.dev.allocs("web", "running")] == [2, 2], "both are updated")
-        self.assertIn("3601", self.dev.read("/v1/job/web/submission?version=2")["Source"])
+        wait_until(lambda: [one["JobVersion"] for one in self.dev.allocs("web", "running")] == [3, 3], "both are updated")
+        self.assertIn("3601", self.dev.read("/v1/job/web/submission?version=3")["Source"])
 
     def test_a_failed_migration_fails_those_that_wait_and_starts_the_cleanup(self):
         self.says(0, "job", "run", self.file("old", group=QUICK))
@@ -218,7 +219,7 @@ class QueuesTest(GateCase):
         return [one["JobID"] for one in sorted(self.dev.read("/v1/allocations"), key=lambda one: one["CreateIndex"])]
 
     def test_fifo_keeps_the_order_and_a_new_version_loses_its_place(self):
-        self.apply("fifo {}")
+        self.apply(PATIENT + "fifo {}")
         self.block()
         self.submit("c", "a", "b", "a")
         self.submit("c", group="meta { new = 1 }")
@@ -231,7 +232,7 @@ class QueuesTest(GateCase):
         self.assertEqual(self.started(3), ["a", "b", "c"])
 
     def test_tenants_take_turns(self):
-        self.apply(FAIR)
+        self.apply(PATIENT + FAIR)
         self.block()
         self.submit("a1", "a2", "a3", "b1", "b2")
         self.assertEqual({one["AdjustedPriority"] for one in self.listed()}, {57})
@@ -248,7 +249,7 @@ class QueuesTest(GateCase):
     def test_removing_the_queue_releases_all(self):
         self.assertIn("exactly one of", self.apply("", code=1))
         self.assertIn("tenant_type", self.apply(FAIR.replace('"metadata"', '"user"'), code=1))
-        self.apply("fifo {}")
+        self.apply(PATIENT + "fifo {}")
         self.block()
         self.submit("a", "b")
         self.apply(None)

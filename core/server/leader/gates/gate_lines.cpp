@@ -1,11 +1,15 @@
 #include "core/server/leader/gates/gate_lines.hpp"
 
+#include <algorithm>
+
 #include "core/server/leader/gates/batch_queue.hpp"
+#include "core/server/leader/gates/pass_over.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/server/leader/touched_job.hpp"
 #include "core/state/cold_tables.hpp"
 #include "core/state/gates.hpp"
 #include "core/state/holds.hpp"
+#include "core/state/shortlists.hpp"
 
 namespace core::server {
 namespace {
@@ -19,6 +23,15 @@ std::pair<std::string, std::string> namespace_and_id(const std::string& job_key)
   return {job_key.substr(0, end), job_key.substr(end + 1)};
 }
 
+bool is_stalled(const state::State& state, const model::Job& job) {
+  const auto summary = state.job_summary(job.namespace_, job.id);
+  const auto is_queued = [](const auto& group) { return group.second.queued > 0; };
+  return summary != nullptr && std::ranges::any_of(summary->summary, is_queued) && !state::is_gated(state, job) &&
+         !holds_resources(state, job.namespace_, job.id) && blocked_evaluation(state, job) != nullptr;
+}
+
+}  // namespace
+
 // A child has a slot from when it passes the limit until it is dead and its tasks have stopped.
 bool has_slot(const state::State& state, const std::string& key, const model::Job* job) {
   const auto gate = state.row<state::JobGates>(key);
@@ -28,9 +41,16 @@ bool has_slot(const state::State& state, const std::string& key, const model::Jo
   return holds_resources(state, namespace_, id);
 }
 
-}  // namespace
-
 void GateLines::read_all(const state::State& state, VisitLine visit) {
+  for (auto it = state.shortlists().node_uses().begin(); !it.at_end(); ++it)
+    state.live_allocs_of_node(it->key, [&](const state::Ref<model::Allocation>& alloc) {
+      if (alloc->job != nullptr && !alloc->job->parent_id.empty()) note_if_purged(state, state::Jobs::key(*alloc->job));
+      return true;
+    });
+  read_gates(state, visit);
+}
+
+void GateLines::read_gates(const state::State& state, VisitLine visit) {
   state.rows<state::JobGates>("", [&](const state::Ref<model::JobGate>& gate) {
     remove(state::JobGates::key(*gate), visit);
     add(state, state::JobGates::key(*gate), visit);
@@ -41,6 +61,7 @@ void GateLines::read_all(const state::State& state, VisitLine visit) {
 void GateLines::read_again(const state::State& state, const state::Touched& row, VisitLine visit) {
   const auto read_job = [&](std::string_view job_key) {
     const std::string key(job_key);
+    note_if_purged(state, key);
     remove(key, visit);
     add(state, key, visit);
     count_slot(state, key, visit);
@@ -51,17 +72,20 @@ void GateLines::read_again(const state::State& state, const state::Touched& row,
   if (row.table == state::Table::node_pools) {
     const std::string line = static_cast<char>(of_pool) + row.key;
     if (!queues_.contains(line)) return;
-    read_all(state, visit);
+    read_gates(state, visit);
     visit(line);
     if (const auto pool = state.row<state::NodePools>(row.key); !pool || !pool->batch_queue_config) queues_.erase(line);
   } else if (row.table == state::Table::job_gates) {
     read_job(row.key);
   } else if (row.table == state::Table::run_histories) {
     judge_awaited(state, row.key, visit);  // a launch may have been skipped
-  } else if (row.table == state::Table::nodes ? !awaited_.empty() : !waiters_.empty() || !slots_.empty()) {
+  } else if (row.table == state::Table::nodes ? !awaited_.empty()
+                                              : !waiters_.empty() || !slots_.empty() || !purged_.empty()) {
     visit_touched_jobs(state, row, read_job);
   } else if (row.table == state::Table::job_summaries && state.row<state::JobGates>(row.key) != nullptr) {
     read_job(row.key);  // the only waiting job may have been released from a hold
+  } else if (row.table == state::Table::job_summaries) {
+    note_if_purged(state, row.key);
   }
 }
 
@@ -95,16 +119,14 @@ void GateLines::add(const state::State& state, const std::string& key, VisitLine
     waiter.line = line_of_parent(*job);
     const auto [slots, is_new] = slots_.try_emplace(waiter.line);
     slots->second.waiting.insert(order);
-    if (is_new)
-      state.hot_jobs(job->namespace_, job->parent_id + "/", [&](const state::Ref<model::Job>& child) {
-        count_slot(state, state::Jobs::key(*child), visit);
-        return true;
-      });
+    slots->second.last_arrival = ++arrivals_;
+    if (is_new) count_slots(state, *job, visit);
   } else if (const auto tenant = state::queue_tenant(pool.get(), *job)) {
     waiter.line = static_cast<char>(of_pool) + job->node_pool;
     waiter.rank = Rank{*tenant, queue_priority(*pool, *job, {}, {}).total()};
     Queue& queue = queues_[waiter.line];
     (gate->waits() ? queue.waiting[*waiter.rank] : queue.placing).insert(order);
+    if (gate->waits()) queue.last_arrival = ++arrivals_;
   }
   visit(waiter.line);
 }
@@ -135,13 +157,40 @@ void GateLines::remove(const std::string& key, VisitLine visit) {
   visit(waiter.line);
 }
 
+void GateLines::count_slots(const state::State& state, const model::Job& child, VisitLine visit) {
+  state.hot_jobs(child.namespace_, child.parent_id + "/", [&](const state::Ref<model::Job>& sibling) {
+    count_slot(state, state::Jobs::key(*sibling), visit);
+    return true;
+  });
+  const std::string prefix = state::job_key(child.namespace_, child.parent_id + "/");
+  for (auto it = purged_.lower_bound(prefix); it != purged_.end() && it->first.starts_with(prefix); ++it)
+    count_slot(state, it->first, visit);
+}
+
+// Only its allocations still tell whose child a purged job was. A job has a summary until it is purged.
+void GateLines::note_if_purged(const state::State& state, const std::string& key) {
+  purged_.erase(key);
+  if (state.row<state::JobSummaries>(key) != nullptr) return;
+  const auto [namespace_, id] = namespace_and_id(key);
+  state.allocs_of_job(namespace_, id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (alloc->client_terminal() || alloc->job == nullptr) return true;
+    if (!alloc->job->parent_id.empty()) purged_.emplace(key, line_of_parent(*alloc->job));
+    return false;
+  });
+}
+
 void GateLines::count_slot(const state::State& state, const std::string& key, VisitLine visit) {
   const auto job = state.row<state::Jobs>(key);
   const auto held = slot_holders_.find(key);
   const bool had_slot = held != slot_holders_.end();
-  if (!had_slot && job == nullptr) return;
-  const auto slots = slots_.find(had_slot ? held->second : line_of_parent(*job));
-  if (slots == slots_.end() || has_slot(state, key, job.get()) == had_slot) return;
+  if (!had_slot && job == nullptr && !purged_.contains(key)) return;
+  const auto slots = slots_.find(had_slot ? held->second : job != nullptr ? line_of_parent(*job) : purged_.at(key));
+  if (slots == slots_.end()) return;
+  const bool has = has_slot(state, key, job.get());
+  std::set<std::string>& stalled = slots->second.stalled;
+  if (has && job != nullptr && is_stalled(state, *job) ? stalled.insert(key).second : stalled.erase(key) > 0)
+    visit(slots->first);
+  if (has == had_slot) return;
   slots->second.taken += had_slot ? -1 : 1;
   visit(slots->first);
   if (had_slot)

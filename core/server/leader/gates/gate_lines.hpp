@@ -15,6 +15,9 @@
 
 namespace core::server {
 
+/// Whether the child with this key counts against its parent's limit. `job` is null if it has been purged.
+bool has_slot(const state::State& state, const std::string& key, const model::Job* job);
+
 class GateLines {
  public:
   /// The first byte of a line's name. Lines of one job sort from the oldest.
@@ -35,10 +38,13 @@ class GateLines {
   struct Slots {
     std::set<Order> waiting;
     std::int64_t taken = 0;
+    std::set<std::string> stalled;  // the keys of children with a slot that run nothing, and cannot be placed
+    std::uint64_t last_arrival = 0;
   };
   struct Queue {
     std::map<Rank, std::set<Order>> waiting;
     std::set<Order> placing;
+    std::uint64_t last_arrival = 0;
   };
   /// Takes the name of a line that may be able to move.
   using VisitLine = base::FunctionRef<void(std::string_view)>;
@@ -64,8 +70,11 @@ class GateLines {
     std::set<std::string> by;  // lines
   };
 
+  void read_gates(const state::State& state, VisitLine visit);
   void add(const state::State& state, const std::string& key, VisitLine visit);
   void remove(const std::string& key, VisitLine visit);
+  void count_slots(const state::State& state, const model::Job& child, VisitLine visit);
+  void note_if_purged(const state::State& state, const std::string& key);
   void count_slot(const state::State& state, const std::string& key, VisitLine visit);
   void judge_awaited(const state::State& state, const std::string& key, VisitLine visit);
 
@@ -74,7 +83,9 @@ class GateLines {
   std::map<std::string, std::map<WantedRun, Awaited>> awaited_;  // by job key
   std::map<std::string, Slots> slots_;                           // by line, while a child waits or runs
   std::map<std::string, std::string> slot_holders_;              // a child's key to its parent's line
-  std::map<std::string, Queue> queues_;                          // by line, while the pool has a queue
+  std::map<std::string, std::string> purged_;  // the same for purged children whose tasks have not stopped
+  std::uint64_t arrivals_ = 0;                 // counts the additions to all lines
+  std::map<std::string, Queue> queues_;        // by line, while the pool has a queue
 };
 
 }  // namespace core::server

@@ -12,6 +12,9 @@ namespace core::server {
 /// The limit that applies to a waiting child: its parent's current one. 0 means none.
 std::int32_t limit_of(const state::State& state, const model::JobGate& gate, const model::Job& job);
 
+/// Whether the job is a child that needs a slot.
+bool has_limit(const state::State& state, const model::Job& job);
+
 /// Whether so many launches of a periodic job wait that the next one is skipped.
 bool has_full_line(const state::State& state, const model::Job& periodic);
 

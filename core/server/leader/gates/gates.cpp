@@ -8,6 +8,7 @@
 #include "core/describe/text.hpp"
 #include "core/server/leader/gates/batch_queue.hpp"
 #include "core/server/leader/gates/gate_status.hpp"
+#include "core/server/leader/gates/pass_over.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/state/gates.hpp"
 #include "core/state/holds.hpp"
@@ -18,7 +19,8 @@ namespace {
 using model::GateStage;
 
 constexpr std::size_t max_gate_changes = 256;     // in one log entry
-constexpr Duration upgrade_check_interval = 10s;  // until an update of level 5 can get its version
+constexpr Duration upgrade_check_interval = 10s;  // while a decision waits for level 6
+constexpr std::size_t max_stalled_children = 64;  // of one parent, in one search
 
 class Recount final : public world::Work {
  public:
@@ -45,11 +47,19 @@ struct QueueShares {
   std::shared_ptr<Recount> recount{};
 };
 
+struct LineMemory {
+  PassOver pass_over{};
+  QueueShares shares{};
+  PassOver::Jobs successors{};  // the children for which the last decision has taken slots back
+};
+
 /// One decision for one line.
 class LineMoves {
  public:
   using Waiter = GateLines::Waiter;
   LineMoves(Now now, Leader& leader, const GateLines& lines) : now_(now), leader_(leader), lines_(lines) {}
+
+  bool depends_on_nodes() const { return depends_on_nodes_; }
 
   void check_dependencies(const Waiter& waiter) {
     if (waiter.gate->stage != GateStage::dependency) return move(waiter, GateStage::open);
@@ -92,22 +102,23 @@ class LineMoves {
                        describe::duration_text(job.dependencies->timeout), unmet));
   }
 
-  void fill(const GateLines::Slots& slots) {
-    std::int64_t taken = slots.taken;
-    for (const GateLines::Order& order : slots.waiting) {
-      const Waiter& waiter = lines_.waiter(order);
-      const std::int32_t limit = limit_of(leader_.state(), *waiter.gate, *waiter.job);
-      if ((limit > 0 && taken >= limit) || changes_.size() >= max_gate_changes) return;
-      ++taken;
-      move(waiter, stage_after(waiter));
-    }
+  void fill(const GateLines::Slots& slots, LineMemory& memory) {
+    out_.waits = !slots.waiting.empty();
+    std::set<GateLines::Order> successors;
+    for (const auto& job : std::exchange(memory.successors, {}))
+      if (const auto gate = state::gate_of(leader_.state(), *job))
+        if (GateLines::Order order{gate->create_index, state::Jobs::key(*job)}; slots.waiting.contains(order))
+          successors.insert(std::move(order));
+    admit(successors.empty() ? slots.waiting : successors, slots.taken);
+    if (changes_.empty() && !slots.waiting.empty() && !slots.stalled.empty()) take_slots_back(slots, memory);
   }
 
-  void advance(const GateLines::Queue& queue, QueueShares& known) {
+  void advance(const GateLines::Queue& queue, LineMemory& memory) {
     out_.waits = true;  // the shares stay valid while the queue is empty
+    QueueShares& known = memory.shares;
     const model::BatchQueueConfig& config = *known.pool->batch_queue_config;
     for (const GateLines::Order& order : queue.placing) {
-      if (holds_up_queue(lines_.waiter(order), config.constraint_timeout)) return;
+      if (holds_up_queue(lines_.waiter(order), config.constraint_timeout, queue, memory.pass_over)) return;
       move(lines_.waiter(order), GateStage::open);
     }
     if (queue.waiting.empty() || (config.dynamic_priority && !has_shares(known))) return;
@@ -131,6 +142,41 @@ class LineMoves {
   }
 
  private:
+  void admit(const std::set<GateLines::Order>& orders, std::int64_t taken) {
+    for (const GateLines::Order& order : orders) {
+      const Waiter& waiter = lines_.waiter(order);
+      const std::int32_t limit = limit_of(leader_.state(), *waiter.gate, *waiter.job);
+      if ((limit > 0 && taken >= limit) || changes_.size() >= max_gate_changes) return;
+      ++taken;
+      move(waiter, stage_after(waiter));
+    }
+  }
+
+  // The successors follow in the next decision, because a child that has been placed meanwhile keeps its slot.
+  void take_slots_back(const GateLines::Slots& slots, LineMemory& memory) {
+    if (!leader_.knows(state::level_of_admissions)) {
+      out_.again = now_.instant + upgrade_check_interval;
+      return;
+    }
+    const state::State& state = leader_.state();
+    PassOver::Line line{{}, GateStage::limit, slots.last_arrival};
+    for (auto key = slots.stalled.begin(); key != slots.stalled.end() && line.stalled.size() < max_stalled_children;
+         ++key)
+      line.stalled.push_back(state.row<state::Jobs>(*key));
+    depends_on_nodes_ = true;
+    PassOver::Found found = memory.pass_over.find(state, std::move(line), out_);
+    for (const auto& job : found.unfit) {
+      const auto gate = state::gate_of(state, *job);
+      changes_.push_back({.namespace_ = job->namespace_,
+                          .job_id = job->id,
+                          .gate_index = gate != nullptr ? gate->modify_index : 0,
+                          .stage = GateStage::limit,
+                          .eval = evaluation_of(*job, model::EvalTrigger::job_register, now_, leader_.rng()),
+                          .returns_slot = true});
+    }
+    memory.successors = std::move(found.fitting);
+  }
+
   bool has_shares(QueueShares& known) {
     if (known.recount != nullptr) {
       known.shares = std::exchange(known.recount, nullptr)->take();
@@ -144,24 +190,24 @@ class LineMoves {
     return false;
   }
 
-  bool holds_up_queue(const Waiter& waiter, Duration constraint_timeout) {
+  bool holds_up_queue(const Waiter& waiter, Duration constraint_timeout, const GateLines::Queue& queue,
+                      PassOver& pass_over) {
     const state::State& state = leader_.state();
-    if (has_due_evaluation(state, *waiter.job)) return true;
-    state::Ref<model::Evaluation> blocked;
-    state.evals_of_job(waiter.job->namespace_, waiter.job->id, [&](const state::Ref<model::Evaluation>& eval) {
-      if (eval->status == model::EvalStatus::blocked) blocked = eval;
-      return blocked == nullptr;
-    });
-    if (blocked == nullptr || state::is_held(state, *waiter.job)) return false;
-    const auto failures = last_failures(state, *blocked);
-    const auto lacks_only_room = [](const auto& group) { return group.second.nodes_exhausted > 0; };
-    if (constraint_timeout <= Duration{} || failures == nullptr ||
-        std::ranges::all_of(failures->failed_tg_allocs, lacks_only_room))
-      return true;
-    constexpr Duration longest = std::chrono::years(100);  // keeps the sum in range
-    const WallTime until = waiter.gate->stage_since + std::min(constraint_timeout, longest);
-    if (until > now_.wall) out_.alarm = until;
-    return until > now_.wall;
+    const auto blocked = blocked_evaluation(state, *waiter.job);
+    if (blocked == nullptr) return has_due_evaluation(state, *waiter.job);
+    if (constraint_timeout > Duration{}) {
+      constexpr Duration longest = std::chrono::years(100);  // keeps the sum in range
+      if (const WallTime until = waiter.gate->stage_since + std::min(constraint_timeout, longest); until > now_.wall) {
+        out_.alarm = until;
+        return true;
+      }
+      const auto failures = last_failures(state, *blocked);
+      const auto lacks_only_room = [](const auto& group) { return group.second.nodes_exhausted > 0; };
+      if (failures != nullptr && !std::ranges::all_of(failures->failed_tg_allocs, lacks_only_room)) return false;
+    }
+    if (queue.waiting.empty() || !changes_.empty()) return true;
+    depends_on_nodes_ = true;
+    return pass_over.find(state, {{waiter.job}, GateStage::queue, queue.last_arrival}, out_).unfit.empty();
   }
 
   GateStage stage_after(const Waiter& waiter) const {
@@ -199,25 +245,35 @@ class LineMoves {
   const GateLines& lines_;
   std::vector<state::GateChange> changes_;
   Decision out_;
+  bool depends_on_nodes_ = false;
 };
 
 }  // namespace
 
 void Gates::all_keys(VisitKey visit) { lines_.read_all(state(), visit); }
 
-void Gates::keys_of(const state::Touched& row, VisitKey visit) { lines_.read_again(state(), row, visit); }
+void Gates::keys_of(const state::Touched& row, VisitKey visit) {
+  lines_.read_again(state(), row, visit);
+  if (row.table == state::Table::nodes)
+    for (const std::string& line : stalled_lines_) visit(line);
+}
 
 Decision Gates::decide(Now now, const std::string& key, Memory& memory) {
   LineMoves moves(now, leader(), lines_);
   if (key.front() == GateLines::of_job) {
     if (const auto* const waiter = lines_.waiter_in(key)) moves.check_dependencies(*waiter);
   } else if (key.front() == GateLines::of_parent) {
-    if (const auto* const slots = lines_.slots_of(key)) moves.fill(*slots);
+    if (const auto* const slots = lines_.slots_of(key)) moves.fill(*slots, memory.as<LineMemory>());
   } else if (const auto queue = lines_.queues().find(key); queue != lines_.queues().end()) {
-    auto& known = memory.as<QueueShares>();
-    if (const auto pool = state().row<state::NodePools>(key.substr(1)); pool != known.pool) known = {pool};
+    auto& known = memory.as<LineMemory>();
+    if (const auto pool = state().row<state::NodePools>(key.substr(1)); pool != known.shares.pool)
+      known.shares = {pool};
     moves.advance(queue->second, known);
   }
+  if (moves.depends_on_nodes())
+    stalled_lines_.insert(key);
+  else
+    stalled_lines_.erase(key);
   return moves.take();
 }
 

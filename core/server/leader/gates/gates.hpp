@@ -4,6 +4,8 @@
 // at a time, so each decision sees all earlier admissions.
 #pragma once
 
+#include <set>
+#include <string>
 #include <vector>
 
 #include "core/server/leader/gates/gate_lines.hpp"
@@ -24,6 +26,7 @@ class Gates : public Reconciler {
   Decision decide(Now now, const std::string& key, Memory& memory) override;
 
   GateLines lines_;
+  std::set<std::string> stalled_lines_;  // those whose decision depends on the nodes
 };
 
 }  // namespace core::server
