@@ -20,8 +20,8 @@ target_sources(agent_cli
     nodes/device_format.cpp nodes/node_commands.cpp nodes/node_drain.cpp nodes/node_format.cpp nodes/node_identity.cpp nodes/node_pool_commands.cpp nodes/node_settings.cpp
     operator/autopilot_commands.cpp operator/client_state.cpp operator/debug_bundle.cpp operator/debug_services.cpp operator/keyring_commands.cpp
     operator/operator_api.cpp operator/operator_debug.cpp operator/raft_commands.cpp operator/rehearse.cpp operator/root_keyring_commands.cpp
-    operator/key_service.cpp operator/nomad_archive.cpp operator/problems.cpp operator/rebalance.cpp operator/scheduler_commands.cpp operator/snapshot_commands.cpp operator/state_json.cpp
-    jobs/runs.cpp operator/history.cpp
+    operator/key_service.cpp operator/nomad_archive.cpp operator/problems.cpp operator/rebalance.cpp operator/restore_report.cpp operator/scheduler_commands.cpp operator/snapshot_commands.cpp operator/state_json.cpp
+    jobs/job_versions.cpp jobs/runs.cpp operator/history.cpp
     output/columns.cpp output/go_data.cpp output/times.cpp
     setup/completion.cpp setup/completion_install.cpp setup/setup_consul.cpp setup/setup_vault.cpp setup/tls_commands.cpp
     variables/var_commands.cpp variables/var_format.cpp variables/var_lock.cpp variables/var_put.cpp variables/var_spec.cpp
@@ -37,8 +37,8 @@ target_sources(agent_cli
     jobs/placement.hpp jobs/plan_format.hpp jobs/live_problems.hpp jobs/problem_format.hpp jobs/scaling_format.hpp
     namespaces/namespace_file.hpp
     nodes/device_format.hpp nodes/node_format.hpp
-    operator/debug_bundle.hpp operator/debug_services.hpp operator/key_service.hpp operator/nomad_archive.hpp operator/rehearse.hpp operator/state_json.hpp
-    jobs/runs.hpp
+    operator/debug_bundle.hpp operator/debug_services.hpp operator/key_service.hpp operator/nomad_archive.hpp operator/rehearse.hpp operator/restore_report.hpp operator/state_json.hpp
+    jobs/job_versions.hpp jobs/runs.hpp
     output/columns.hpp output/go_data.hpp output/style.hpp output/times.hpp
     setup/completion.hpp setup/completion_install.hpp
     variables/var_format.hpp variables/var_spec.hpp)

@@ -182,7 +182,8 @@ constexpr Command cluster_commands[] = {
      .synopsis = "Recover a cluster that has lost its servers",
      .help = "Makes this machine the only server of the cluster in a backup, and starts it. Clients reconnect and\n"
              "keep the tasks that the backup knows. Refuses while the cluster has a leader. An existing server\n"
-             "state is moved aside; `cluster recover` keeps it instead.",
+             "state is moved aside; `cluster recover` keeps it instead. Periodic launches that were due since\n"
+             "the backup are skipped, and their jobs are named.",
      .run = restore,
      .asks = false,
      .examples = "nomad cluster restore -check backup.snap\nnomad cluster restore backup.snap"},

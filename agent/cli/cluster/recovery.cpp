@@ -5,6 +5,8 @@
 #include "agent/cli/cluster/founding.hpp"
 #include "agent/cli/confirm.hpp"
 #include "agent/cli/files.hpp"
+#include "agent/cli/operator/restore_report.hpp"
+#include "core/server/archive/restored_jobs.hpp"
 #include "core/server/founding/stored_state.hpp"
 #include "core/trust/authority.hpp"
 #include "core/trust/generation.hpp"
@@ -131,6 +133,7 @@ Done take_over(Call& call, Machine& machine, const core::server::Founder& founde
     if (is_replaced && member.key_id != founder.member.key_id)
       call.output(fmt::format("This machine takes the place of {}, whose key is revoked", member.name));
   }
+  const Json report = core::server::restore_report(backup.doubtful_rows);
   auto founded = core::server::begin_generation(founder, std::move(backup));
   if (!founded) return std::unexpected(founded.error());
   const std::string generation = core::trust::generation_name(founded->generation);
@@ -145,6 +148,7 @@ Done take_over(Call& call, Machine& machine, const core::server::Founder& founde
         "which this cluster will not have. Run `nomad cluster rejoin` on each one that returns.",
         join(others, ", ")));
   call.output("Remove machines that are gone with `nomad cluster leave NAME`, also any that you had removed before.");
+  print_restore_report(call, report);
   return start_and_invite(call, machine);
 }
 
@@ -160,6 +164,7 @@ Done restore_copy(Call& call, Machine& machine, Backup backup) {
     return std::unexpected("this machine belongs to a cluster. Use another one, or run `nomad cluster reset` first");
   if (Done unused = machine.require_unused(); !unused) return unused;
   const auto founder = founder_of(call, machine);
+  const Json report = core::server::restore_report(backup.doubtful_rows);
   auto founded = founder ? core::server::found_copy(*founder, std::move(backup)) : std::unexpected(founder.error());
   if (!founded) return std::unexpected(founded.error());
   if (Done stored = store_founded(call, machine, std::move(*founded), "restore"); !stored) return stored;
@@ -167,6 +172,7 @@ Done restore_copy(Call& call, Machine& machine, Backup backup) {
       "\nThis is a new cluster with its own CA. It cannot reach or disturb the machines of the backup. But it runs "
       "the\n"
       "backup's jobs, with their secrets, and accepts its ACL tokens.");
+  print_restore_report(call, report);
   return start_and_invite(call, machine);
 }
 

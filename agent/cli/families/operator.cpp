@@ -318,7 +318,8 @@ constexpr Command operator_commands[] = {
      .synopsis = "Restore the region's state from a snapshot",
      .help = "Restores a snapshot from `operator snapshot save` on all servers. The Raft peers do not change.\n"
              "Jobs registered after the snapshot are lost, and clients stop tasks that are not in the snapshot,\n"
-             "so save the current state first.\n\n"
+             "so save the current state first. Periodic launches that were due since the snapshot are skipped.\n"
+             "The command names those jobs, and the unfinished batch jobs, which may run again.\n\n"
              "A snapshot from HashiCorp's Nomad 1.9 to 2.1 is imported. Its allocations wait until their\n"
              "machines have moved. See docs/operating/migration.md.\n\n"
              "A large snapshot can take minutes. The cluster keeps working meanwhile.",

@@ -16,6 +16,7 @@
 #include "core/migration/losses.hpp"
 #include "core/migration/read.hpp"
 #include "core/migration/write.hpp"
+#include "core/server/archive/restore_commands.hpp"
 #include "core/server/consensus/snapshots.hpp"
 
 namespace agent::cli {
@@ -174,8 +175,7 @@ int import_nomad_archive(Call& call, const core::server::ArchiveFiles& files, Im
   core::raft::SnapshotMeta meta;
   meta.index = {moved->state.index()};
   meta.term = {files.meta.term};
-  // The archive format requires at least one server, so add a placeholder. A restore ignores the server list.
-  meta.configuration.servers.push_back({"imported", "nowhere"});
+  meta.configuration.servers.push_back({core::server::imported_server_id, "nowhere"});
   core::server::SaveArchive save(std::move(moved->state), std::move(meta), {call.io().now()});
   save.run();
   auto bytes = save.take();

@@ -10,6 +10,7 @@
 #include "agent/cli/files.hpp"
 #include "agent/cli/operator/key_service.hpp"
 #include "agent/cli/operator/nomad_archive.hpp"
+#include "agent/cli/operator/restore_report.hpp"
 #include "agent/cli/operator/state_json.hpp"
 #include "agent/cli/output/times.hpp"
 #include "core/api/search/filter.hpp"
@@ -268,6 +269,7 @@ int snapshot_restore(Call& call) {
                                         : call.api().upload(snapshot_path, packed.size, packed.read);
   if (!done) return call.fail("Error restoring the snapshot: " + done.error().text);
   call.output("Snapshot Restored");
+  print_restore_report(call, *done);
   return 0;
 }
 

@@ -1,8 +1,11 @@
 #include "core/agent/requests/server_requests.hpp"
 #include "core/base/base64.hpp"
+#include "core/server/archive/restored_jobs.hpp"
 
 #include <memory>
 #include <utility>
+
+#include <boost/json/serialize.hpp>
 
 namespace core::agent {
 namespace {
@@ -19,6 +22,15 @@ gossip::KeyOperation operation_of(api::GossipKeys::Operation operation) {
       break;
   }
   return gossip::KeyOperation::list;
+}
+
+// As in Nomad, there is no body, unless the operator has something to decide.
+api::Answer restore_answer(const server::Committed& done) {
+  api::Answer out{200, {{"X-Nomad-Index", std::to_string(done.index)}}, ""};
+  if (done.applied.touched.empty()) return out;
+  out.headers["Content-Type"] = "application/json";
+  out.body = boost::json::serialize(server::restore_report(done.applied.touched));
+  return out;
 }
 
 }  // namespace
@@ -98,9 +110,7 @@ void ServerRequests::on(Turn& turn, const CallerSent& sent) {
 
 void ServerRequests::restore(Turn& turn, const Caller& caller, server::RestoreRequested request) {
   ask<server::Committed>(turn, caller, calls_, parts::Wait::without_limit("the snapshot to be restored"),
-                         std::move(request), [](const server::Committed& done) {
-                           return api::Answer{200, {{"X-Nomad-Index", std::to_string(done.index)}}, ""};
-                         });
+                         std::move(request), &restore_answer);
 }
 
 }  // namespace core::agent

@@ -32,6 +32,7 @@ std::expected<void, std::string> RestoreCommands::open(const PackedBytes& packed
   const auto saved = verify_snapshot(archive->snapshot, options_.known_level);
   if (!saved) return std::unexpected("state.bin: " + saved.error());
 
+  is_import_ = archive->snapshot.meta.configuration.contains(imported_server_id);
   part_.restore_id = options_.restore_id;
   part_.time = options_.now;
   if (options_.current_index && saved->plain_bytes > max_parts_at_once * options_.part_bytes)
@@ -54,8 +55,11 @@ void RestoreCommands::run() {
   }
   for (; ready_->empty() && !chunks_.empty(); chunks_.pop_front())
     check(reader_->add(*chunks_.front(), UINT64_MAX).has_value(), "a verified snapshot can be decoded again");
-  part_.last = chunks_.empty();
-  if (part_.last) close_part();
+  if (!chunks_.empty()) return;
+  for (const state::SnapshotEntry& entry : jobs_.skip_launches(options_.now))
+    append(entry, wire::protobuf::encode(entry).size());
+  part_.last = true;
+  close_part();
 }
 
 void RestoreCommands::add(state::SnapshotEntry entry, std::size_t bytes) {
@@ -73,6 +77,11 @@ void RestoreCommands::add(state::SnapshotEntry entry, std::size_t bytes) {
     row->deployment = with_new_progress_deadlines(*row->deployment, options_.now);
   // A compressed snapshot leaves out repeated resources, but the log holds them.
   if (base::holds_alternative<state::AllocRecord>(entry.record)) bytes = wire::protobuf::encode(entry).size();
+  if (!is_import_) jobs_.add(entry.record);
+  append(std::move(entry), bytes);
+}
+
+void RestoreCommands::append(state::SnapshotEntry entry, std::size_t bytes) {
   if (held_bytes_ > 0 && held_bytes_ + bytes > options_.part_bytes) close_part();
   part_.entries.push_back(std::move(entry));
   held_bytes_ += bytes;

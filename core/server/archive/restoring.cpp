@@ -2,6 +2,8 @@
 #include "core/server/archive/archive_bytes.hpp"
 #include "core/server/archive/restore_commands.hpp"
 
+#include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace core::server {
@@ -33,6 +35,7 @@ void Restoring::restore(Now now, const RestoreRequested& request, Effects& effec
   log(effects, world::LogLevel::info, "nomad", "restoring a snapshot", {{"bytes", std::to_string(archive.size)}});
   RestoreCommands::Options options{leader_.rng().uuid(), leader_.config().snapshot_chunk_bytes, now.wall,
                                    leader_.config().level};
+  options.time_zones = leader_.config().jobs.time_zones;
   if (leader_.knows(level_of_staged_restores)) options.current_index = leader_.state().index();
   running_ = Running{request.tag, std::make_shared<RestoreCommands>(std::move(archive), std::move(options))};
   decode_more(effects);
@@ -59,9 +62,12 @@ bool Restoring::computed(Now now, world::ComputeToken token, Effects& effects) {
 }
 
 void Restoring::propose_next(Now now, Effects& effects) {
-  const auto command = running_->commands[running_->next++];
+  state::Command command = *running_->commands[running_->next++];
+  // The old state has gone on launching while the earlier parts were committed.
+  if (auto& part = base::get<state::RestoreSnapshot>(command); part.last)
+    std::ranges::move(running_->source->jobs().skip_launches(now.wall), std::back_inserter(part.entries));
   const auto then = [this](Now at, const Outcome& outcome, Effects& out) { settled(at, outcome, out); };
-  leader_.propose(now, *command, {.then = then, .restores = true}, effects);
+  leader_.propose(now, std::move(command), {.then = then, .restores = true}, effects);
 }
 
 void Restoring::settled(Now now, const Outcome& outcome, Effects& effects) {
@@ -73,7 +79,9 @@ void Restoring::settled(Now now, const Outcome& outcome, Effects& effects) {
   if (running_->next < running_->commands.size()) return propose_next(now, effects);
   if (!running_->source->is_done()) return decode_more(effects);
   log(effects, world::LogLevel::info, "nomad", "restored a snapshot", {{"index", std::to_string(outcome.index)}});
-  effects.outputs.push_back(Committed{std::exchange(running_, std::nullopt)->tag, outcome.index, {}});
+  state::Applied result;
+  result.touched = running_->source->jobs().doubtful_rows();
+  effects.outputs.push_back(Committed{std::exchange(running_, std::nullopt)->tag, outcome.index, std::move(result)});
 }
 
 void Restoring::drop_parts(Now now, Effects& effects) {

@@ -133,6 +133,7 @@ std::expected<Backup, std::string> open_backup(const PackedBytes& archive, WallT
         return std::unexpected(std::move(applied.error));
     }
   }
+  out.doubtful_rows = source.jobs().doubtful_rows();
   if (out.trust.authorities.empty() || out.trust.authorities.back().key.empty())
     return std::unexpected(
         "it has no CA key, because it is redacted or not from a managed cluster. To load its jobs into a new cluster, "

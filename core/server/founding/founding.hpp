@@ -45,7 +45,8 @@ struct Backup {
   state::State restored;  // without the CAs, members and join tokens
   model::ClusterTrust trust;
   std::vector<model::ClusterMember> members;
-  std::uint64_t index = 0;  // of the saved state
+  std::uint64_t index = 0;                      // of the saved state
+  std::vector<state::Touched> doubtful_rows{};  // for restore_report()
 };
 
 /// `settings` has the region, the certificates' lifetime and their extra names.

@@ -5,6 +5,7 @@ import pathlib
 import pty
 import shutil
 import subprocess
+import time
 
 import namespaces
 import skips
@@ -143,6 +144,15 @@ class RecoveryTest(ManagedCase):
         self.ready(two.start())
         self.rejoin(one)
         self.voters(2)
+
+    def test_a_restore_and_a_recovery_name_the_launches_that_they_skip(self):
+        one = self.init()
+        one.type("job", "run", "-", stdin=support.job("tick", "true", "batch", more='periodic { crons = ["*/5 * * * * * *"] }'))
+        backup, drill = self.backup(), self.machine("drill")
+        one.crash()
+        time.sleep(5)  # a launch becomes due
+        for machine, words in ((drill, ("restore", "-new-cluster", backup)), (one, ("recover", "-yes"))):
+            self.assertIn('job periodic force JOB".\n  * tick\n', self.succeeds(machine.set_up(*words)))
 
     def test_a_drill_and_a_check_leave_production_alone(self):
         one = self.init()
