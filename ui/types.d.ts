@@ -59,6 +59,7 @@ interface Job {
   Periodic: { Spec: string; Specs: string[] | null; TimeZone: string } | null;
   ParameterizedJob: { Payload: string; MetaRequired: string[] | null; MetaOptional: string[] | null } | null;
   Payload: string | null;
+  Admission?: { Unmet: boolean; IsUpdate: boolean }; Wait?: 'waiting' | 'never started';
   UI: { Description: string; Links: { Label: string; Url: string }[] | null } | null;
 }
 interface Submission { Source: string; Format: string; Variables: string; VariableFlags: Dict<string> | null }
@@ -177,7 +178,7 @@ interface Usage { CpuStats: { TotalTicks: number }; MemoryStats: { RSS: number; 
 // Plans and the actions that follow them.
 interface ChangePlan extends Plan {
   Namespace: string; JobID: string; Error: string; Version: number; RestoredVersion: number | null; Stop: boolean;
-  ReplacedVersions: number[]; Children: string[]; ChildCount: number;
+  ReplacedVersions: number[]; Children: string[]; ChildCount: number; WaitingChildCount: number;
 }
 interface DrainEffect {
   Namespace: string; JobID: string; TaskGroup: string; Action: string; Waits: boolean; Text: string; Notes: string[]; Count: number;

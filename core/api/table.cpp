@@ -60,6 +60,8 @@ constexpr Route table[] = {
     {Method::put, "/v1/job/:id/dispatch", By::leader, in_namespace("dispatch-job", Of::the_body), job_dispatch},
     {Method::put, "/v1/job/:id/dispatch/payload", By::leader, in_namespace("dispatch-job"), job_dispatch_payload},
     {Method::put, "/v1/job/:id/periodic/force", By::leader, in_namespace("force-periodic-job"), job_periodic_force},
+    {Method::put, "/v1/job/:id/retry", By::leader, ByHandler{"dispatch-job, force-periodic-job or register-job"},
+     job_retry},
     {Method::get, "/v1/job/:id/gate", By::follower, in_namespace("read-job"), job_gate, Waits::for_a_change},
     {Method::put, "/v1/job/:id/hold", By::leader, in_namespace("register-job"), job_hold},
     {Method::put, "/v1/job/:id/release", By::leader, in_namespace("register-job"), job_release},

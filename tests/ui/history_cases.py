@@ -24,6 +24,32 @@ class History(stage.Case):
         self.ui.run("document.querySelector('.run-strip .bad').click()")
         self.ui.see("Result\nfailed", "Exit Code: 7", "(garbage collected)", where=".run-strip + .facts")
 
+    def test_a_failed_run_is_retried(self):
+        parts = {"kind": "batch", "group": "reschedule { attempts = 0 }", "more": "parameterized {}"}
+        self.stage.run(stage.job("export", "exit 1", **parts))
+        child = self.stage.put("/v1/job/export/dispatch", {})["DispatchedJobID"]
+        for job in ("export", child):
+            self.addCleanup(self.api.request, "DELETE", f"/v1/job/{job}?purge=true")
+        self.ui.go("/jobs/export@default")
+        self.ui.see("✕", where=".run-strip")
+        self.stage.run(stage.job("export", "true", **parts))
+        self.ui.confirm("Retry run", "Retry")
+        self.ui.see("✓", where=".run-strip")
+        self.ui.see_no("Retry run")
+
+    def test_a_stop_cancels_the_children_that_wait(self):
+        self.stage.run(stage.job("mail", kind="batch", memory=16, more="parameterized { max_concurrent = 1 }"))
+        first, second = (self.stage.put("/v1/job/mail/dispatch", {})["DispatchedJobID"] for _ in range(2))
+        for job in ("mail", first, second):
+            self.addCleanup(self.api.request, "DELETE", f"/v1/job/{job}?purge=true")
+        self.api.running(first)
+        self.ui.go("/jobs/mail@default")
+        self.ui.click("Stop")
+        self.ui.see("1 is waiting, and will still start", where="dialog")
+        self.ui.click("Cancel the children that wait")
+        self.ui.submit_dialog("Stop job")
+        self.assertEqual([self.api.read(f"/v1/job/{job}")["Stop"] for job in (first, second)], [False, True])
+
     def test_versions_and_the_activity_name_who_stopped_a_job(self):
         self.stage.run(stage.job("sessions", memory=16))
         self.addCleanup(self.api.request, "DELETE", "/v1/job/sessions?purge=true")

@@ -19,6 +19,7 @@ int job_periodic_force(Call& call);
 int job_plan(Call& call);
 int job_promote(Call& call);
 int job_restart(Call& call);
+int job_retry(Call& call);
 int job_revert(Call& call);
 int job_run(Call& call);
 int job_scale(Call& call);
@@ -134,6 +135,14 @@ constexpr Command job_commands[] = {
              "one is running again. With -reschedule, the allocations are stopped and replaced. A job with an\n"
              "active deployment is not restarted.",
      .run = job_restart},
+    {.name = "job retry",
+     .arguments = "[options] <job>",
+     .synopsis = "Run a failed batch job again",
+     .help = "Runs a batch job that has failed, timed out or was cancelled again, as a new version. A dispatch or\n"
+             "periodic launch keeps its ID, payload and metadata, and takes the rest from its parent's current\n"
+             "version.",
+     .run = job_retry,
+     .examples = "nomad job retry -wait resize/dispatch-1798082762-5c1f09ab"},
     {.name = "job revert",
      .arguments = "[options] <job> <version|tag>",
      .synopsis = "Revert a job to an earlier version",
@@ -160,7 +169,9 @@ constexpr Command job_commands[] = {
     {.name = "job start",
      .arguments = "[options] <job>",
      .synopsis = "Start a stopped job again",
-     .help = "Registers a stopped job again, unchanged, and monitors its evaluation.",
+     .help =
+         "Registers a stopped job again, unchanged, and monitors its evaluation. If the dependencies of its current "
+         "version were never met, this starts the newest version that has run.",
      .run = job_start,
      .aliases = "start"},
     {.name = "job status",
@@ -173,7 +184,8 @@ constexpr Command job_commands[] = {
      .arguments = "[options] <job> [<job>...]",
      .synopsis = "Stop jobs",
      .help = "Stops jobs and monitors the resulting evaluations. Asks for confirmation if only an ID prefix is\n"
-             "given.",
+             "given. The children of a periodic or parameterized job are not stopped, and the command says how\n"
+             "many of them still wait.",
      .run = job_stop,
      .aliases = "stop"},
     family("job tag", "Manage job version tags"),

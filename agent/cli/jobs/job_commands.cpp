@@ -5,6 +5,7 @@
 #include "agent/cli/confirm.hpp"
 #include "agent/cli/jobs/eval_format.hpp"
 #include "agent/cli/jobs/job_format.hpp"
+#include "agent/cli/jobs/job_versions.hpp"
 #include "agent/cli/jobs/live_problems.hpp"
 #include "agent/cli/jobs/monitor.hpp"
 #include "agent/cli/jobs/problem_format.hpp"
@@ -52,7 +53,8 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
   if (flags.brief) return 0;
   if (text(*job, "Status") != "dead" || at(*job, "Dependencies").is_object())
     if (const auto gate = call.api().get(job_path(id) + "/gate"); gate && !text(*gate, "Stage").empty())
-      call.output("\n" + text(*gate, "Description") + ".");
+      call.output("\n" + format_gate(*gate, *job));
+  if (const std::string met = format_met_by(*job, call.style(flags.verbose)); !met.empty()) call.output(met);
   if (!summary) return call.fail("Error querying job summary: " + summary.error().text);
   JobParts parts{.job = std::move(*job), .summary = std::move(*summary)};
   // HashiCorp's agents lack this route, and the other sections do not need it.
@@ -89,11 +91,34 @@ int show(Call& call, const std::string& id, const StatusFlags& flags) {
 
 struct StopFlags {
   bool detach = false, purge = false, yes = false, verbose = false, global = false, no_shutdown_delay = false;
+  bool cancel_waiting = false;
   std::int64_t priority = 0;
 };
 
+// Children outlive a purge of their parent, whose ID then is only a prefix of theirs.
+bool has_children(Call& call, const std::string& id) {
+  call.api().options().name_space = call.asked_namespace();
+  if (call.asked_namespace() == "*") return false;
+  const Json jobs = call.api().get("/v1/jobs", {{"prefix", id + "/"}, {"per_page", "1"}}).value_or(Json());
+  return !items(jobs).empty() && text(items(jobs).front(), "ParentID") == id;
+}
+
+void print_children(Call& call, const std::string& id, const Json& answer) {
+  if (const std::int64_t cancelled = number(answer, "CancelledChildren"); cancelled > 0)
+    call.output(
+        fmt::format("Cancelled {} waiting {} of {}", cancelled, cancelled == 1 ? "child" : "children", quoted(id)));
+  const std::int64_t waiting = number(answer, "WaitingChildren");
+  if (waiting == 0) return;
+  const std::string& name_space = call.api().options().name_space;
+  call.warn(fmt::format("{} {} of {} {} waiting and will still run. To cancel {}: nomad job stop -cancel-waiting {}{}",
+                        waiting, waiting == 1 ? "child" : "children", quoted(id), waiting == 1 ? "is" : "are",
+                        waiting == 1 ? "it" : "them",
+                        name_space.empty() || name_space == "default" ? "" : "-namespace " + name_space + " ", id));
+}
+
 int stop(Call& call, const std::string& prefix, const StopFlags& flags) {
-  const auto id = find_job(call, prefix);
+  const auto id = flags.cancel_waiting && has_children(call, prefix) ? std::expected<std::string, int>(prefix)
+                                                                     : find_job(call, prefix);
   if (!id) return id.error();
   if (*id != prefix && !flags.yes) {
     const std::string question = fmt::format("Are you sure you want to stop job {}? [y/N]", quoted(*id));
@@ -102,9 +127,13 @@ int stop(Call& call, const std::string& prefix, const StopFlags& flags) {
   Query query{{"purge", flags.purge ? "true" : "false"}};
   if (flags.global) query["global"] = "true";
   if (flags.no_shutdown_delay) query["no_shutdown_delay"] = "true";
+  if (flags.cancel_waiting) query["cancel_waiting"] = "true";
   if (flags.priority > 0) query["eval_priority"] = std::to_string(flags.priority);
   auto answer = call.api().remove(job_path(*id), query);
   if (!answer) return call.fail("Error deregistering job: " + answer.error().text);
+  if (flags.cancel_waiting && !has(*answer, "CancelledChildren"))
+    return call.fail("Error: the job was stopped, but the servers do not support -cancel-waiting");
+  print_children(call, *id, *answer);
   const auto eval = text(*answer, "EvalID");
   if (eval.empty()) return 0;
   if (flags.detach) {
@@ -155,6 +184,8 @@ int job_stop(Call& call) {
   StopFlags flags;
   call.flags.add("detach", flags.detach, "Return immediately instead of monitoring the evaluation.");
   call.flags.add("purge", flags.purge, "Remove the job immediately instead of waiting for garbage collection.");
+  call.flags.add("cancel-waiting", flags.cancel_waiting,
+                 "Also stop the job's children that wait, even if the job is already stopped or purged.");
   call.flags.add("yes", flags.yes, "Skip the confirmation prompt.");
   call.flags.add("verbose", flags.verbose, "Show full IDs and more detail.");
   call.flags.add("global", flags.global, "Has no effect.");

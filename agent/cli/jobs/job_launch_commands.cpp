@@ -1,4 +1,4 @@
-// Implements the `nomad job dispatch` and `nomad job periodic force` commands.
+// Implements the `nomad job dispatch`, `job periodic force` and `job retry` commands.
 #include <utility>
 
 #include <fmt/format.h>
@@ -115,6 +115,24 @@ int job_periodic_force(Call& call) {
   if (!detach && !eval.empty()) return monitor_evaluation(call, eval, verbose);
   call.output("Force periodic successful");
   call.output("Evaluation ID: " + eval);
+  return 0;
+}
+
+int job_retry(Call& call) {
+  bool detach = false, verbose = false, wait = false;
+  call.flags.add("detach", detach, "Return immediately instead of monitoring the evaluation.");
+  call.flags.add("verbose", verbose, "Show full IDs.");
+  call.flags.add("wait", wait, "Wait for the job to finish. Exit as `job run -wait` does.");
+  if (!call.parse_one("<job>")) return call.exit();
+  if (detach && wait) return call.usage("-wait cannot be used with -detach");
+  const auto job = find_job(call, trimmed(call.args[0]));
+  if (!job) return job.error();
+  const auto answer = call.api().put("/v1/job/" + url_escaped(*job) + "/retry");
+  if (!answer) return call.fail("Error retrying job: " + answer.error().text);
+  if (const std::string warnings = text(*answer, "Warnings"); !warnings.empty())
+    call.warn("Job Warnings:\n" + warnings);
+  if (!detach) return monitor_submission(call, *answer, wait, verbose);
+  call.output("Evaluation ID: " + text(*answer, "EvalID"));
   return 0;
 }
 

@@ -14,6 +14,8 @@
 #include "core/api/volumes/routes.hpp"
 #include "core/api/volumes/steps.hpp"
 #include "core/scheduler/reschedule.hpp"
+#include "core/server/leader/gates/gate_status.hpp"
+#include "core/state/children.hpp"
 #include "core/state/gates.hpp"
 
 namespace core::api {
@@ -69,9 +71,57 @@ std::string kept_claim_id(const Call& call) {
   return id;
 }
 
-}  // namespace
+std::size_t count_children(const state::State& state, const state::JobName& parent,
+                           const std::function<bool(const model::Job&)>& counts) {
+  std::size_t out = 0;
+  state.hot_jobs(parent.namespace_, parent.job_id + "/", [&](const state::Ref<model::Job>& job) {
+    if (job->parent_id == parent.job_id && counts(*job)) ++out;
+    return true;
+  });
+  return out;
+}
 
-Outcome job_deregister(Call& call) {
+std::size_t count_waiting_children(const state::State& state, const state::JobName& parent) {
+  return count_children(state, parent,
+                        [&](const model::Job& job) { return state::is_waiting_child(job, parent.job_id); });
+}
+
+// `cancelled` is set if the request has asked to cancel the children that wait.
+WriteAnswer deregistered(const Call& call, std::string eval_id, std::optional<std::size_t> cancelled) {
+  return [job = state::JobName{call.namespace_(), call.id}, eval_id = std::move(eval_id), cancelled,
+          pretty = call.query.pretty()](std::uint64_t index, const state::Applied& applied, const state::State& state) {
+    if (!applied.error.empty()) return failure(500, applied.error);
+    json::object out{{"EvalID", eval_id},
+                     {"EvalCreateIndex", eval_id.empty() ? 0 : index},
+                     {"JobModifyIndex", index},
+                     {"VolumeEvalID", ""},
+                     {"VolumeEvalIndex", 0}};
+    if (const std::size_t waiting = count_waiting_children(state, job); waiting > 0) out["WaitingChildren"] = waiting;
+    if (cancelled) out["CancelledChildren"] = *cancelled;
+    return written(std::move(out), index != 0 ? index : state.index(), pretty);
+  };
+}
+
+Outcome deregister(Call& call, std::size_t cancelled);
+
+// Stops the job together with as many children as one command may cancel, and then looks at the request again.
+Outcome cancel_children(Call& call, state::DeregisterJob command, std::size_t cancelled) {
+  if (!call.view.knows_admissions())
+    return failure(400, "waiting children can be cancelled only when all servers are upgraded; stop them one by one");
+  command.purge = false;
+  command.cancels_waiting_children = true;
+  return volumes::commit_then(
+      std::move(command),
+      [cancelled, before = call.state().index()](Call& later, const volumes::Result& result) -> Outcome {
+        if (!result) return failure(500, result.error());
+        const auto is_cancelled = [&](const model::Job& job) { return job.stop && job.job_modify_index > before; };
+        return deregister(later,
+                          cancelled + count_children(later.state(), {later.namespace_(), later.id}, is_cancelled));
+      });
+}
+
+// `cancelled` counts the children that earlier steps of the request have cancelled.
+Outcome deregister(Call& call, std::size_t cancelled) {
   const auto priority = call.query.number("eval_priority", 0);
   const std::int32_t max_priority = call.view.job_limits().max_priority;
   if (!priority || std::cmp_greater(*priority, max_priority))
@@ -81,42 +131,37 @@ Outcome job_deregister(Call& call) {
   if (*purge && !call.may("purge-job", call.namespace_())) return denied_without("purge-job", call.namespace_());
   const auto no_shutdown_delay = switch_of(call, "no_shutdown_delay");
   if (!no_shutdown_delay) return no_shutdown_delay.error();
+  const auto cancels = switch_of(call, "cancel_waiting");
+  if (!cancels) return cancels.error();
   const auto job = call.state().job(call.namespace_(), call.id);
   if (const std::string claim = job == nullptr && *purge ? kept_claim_id(call) : ""; !claim.empty())
     return volumes::commit_then(state::DeleteHostVolumeClaim{call.namespace_(), claim, call.now.wall},
-                                [](Call& later, const volumes::Result& result) -> Outcome {
+                                [cancelled](Call& later, const volumes::Result& result) -> Outcome {
                                   if (!result) return failure(500, result.error());
-                                  return job_deregister(later);
+                                  return deregister(later, cancelled);
                                 });
-  // Stopping a job that does not exist succeeds, because cleanup tools do not check first whether the job exists.
-  if (job == nullptr)
-    return written(
-        {{"EvalID", ""}, {"EvalCreateIndex", 0}, {"JobModifyIndex", 0}, {"VolumeEvalID", ""}, {"VolumeEvalIndex", 0}},
-        call.state().index(), call.query.pretty());
   state::DeregisterJob command{.namespace_ = call.namespace_(),
                                .job_id = call.id,
                                .purge = *purge,
                                .eval = std::nullopt,
                                .time = call.now.wall,
                                .no_shutdown_delay = *no_shutdown_delay};
-  if (!job->is_periodic() && !job->is_parameterized()) {
+  if (job != nullptr && !job->is_periodic() && !job->is_parameterized()) {
     command.eval = new_eval(call, *job, model::EvalTrigger::job_deregister);
     if (*priority > 0) command.eval->priority = static_cast<std::int32_t>(*priority);
   }
-  const std::string eval_id = command.eval ? command.eval->id : "";
-  const bool pretty = call.query.pretty();
-  return Write{std::move(command),
-               [eval_id, pretty](std::uint64_t index, const state::Applied& applied, const state::State&) {
-                 if (!applied.error.empty()) return failure(500, applied.error);
-                 return written({{"EvalID", eval_id},
-                                 {"EvalCreateIndex", eval_id.empty() ? 0 : index},
-                                 {"JobModifyIndex", index},
-                                 {"VolumeEvalID", ""},
-                                 {"VolumeEvalIndex", 0}},
-                                index, pretty);
-               },
-               /*again_when_refused=*/true};
+  if (*cancels && count_waiting_children(call.state(), {call.namespace_(), call.id}) > 0)
+    return cancel_children(call, std::move(command), cancelled);
+  auto answer =
+      deregistered(call, command.eval ? command.eval->id : "", *cancels ? std::optional(cancelled) : std::nullopt);
+  // Stopping a job that does not exist succeeds, because cleanup tools do not check first whether the job exists.
+  if (job == nullptr) return answer(0, {}, call.state());
+  return Write{std::move(command), std::move(answer), /*again_when_refused=*/true};
 }
+
+}  // namespace
+
+Outcome job_deregister(Call& call) { return deregister(call, 0); }
 
 bool allows_rescheduling(const model::TaskGroup* group) {
   return group != nullptr && group->reschedule_policy &&
@@ -141,15 +186,20 @@ Outcome job_evaluate(Call& call) {
   if (job->is_parameterized()) return failure(500, "can't evaluate parameterized job");
   const model::Evaluation eval = new_eval(call, *job, model::EvalTrigger::job_register);
   auto answer = registered(eval.id, "", call.query.pretty());
+  state::UpdateDesiredTransition command{{}, {eval}, call.now.wall};
+  // Any evaluation places a finished sysbatch job on the nodes that have joined since.
+  const bool needs_slot = call.view.knows_admissions() && server::has_limit(call.state(), *job);
+  command.waits_for_slot = needs_slot && job->is_sysbatch();
+  if (!force && command.waits_for_slot) return Write{std::move(command), std::move(answer)};
   if (!force) return Write{state::UpdateEvals{{eval}, call.now.wall}, std::move(answer)};
   // Immediately reschedule the failed allocations that have no replacement, even if no reschedule attempts are left.
-  state::UpdateDesiredTransition command{{}, {eval}, call.now.wall};
   call.state().allocs_of_job(job->namespace_, job->id, [&](const auto& alloc) {
     if (scheduler::counts_as_failed(*alloc) && !alloc->server_terminal() && alloc->next_allocation.empty() &&
         allows_rescheduling(job->find_group(alloc->task_group))) {
       model::DesiredTransition transition;
       transition.force_reschedule = true;
       command.transitions.emplace(alloc->id, transition);
+      command.waits_for_slot = needs_slot;
     }
     return true;
   });
@@ -199,9 +249,13 @@ Outcome job_redeploy(Call& call) {
   if (current->stop) return failure(400, fmt::format("job \"{}\" is stopped", call.id));
   if (const auto gate = state::gate_of(call.state(), *current); gate != nullptr && gate->waits())
     return failure(400, fmt::format("job \"{}\" has a version that waits for its dependencies", call.id));
-  model::Job job = *current;
-  job.redeploy_version = current->version + 1;
-  return register_again(call, *current, job);
+  return register_as_new_version(call, *current);
+}
+
+Outcome register_as_new_version(Call& call, const model::Job& current) {
+  model::Job job = current;
+  job.redeploy_version = current.version + 1;
+  return register_again(call, current, job);
 }
 
 Outcome job_stable(Call& call) {

@@ -8,11 +8,13 @@
 
 #include <fmt/format.h>
 
+#include "core/api/jobs/job_gates.hpp"
 #include "core/api/jobs/spec.hpp"
 #include "core/api/overview/causes.hpp"
 #include "core/api/plans/job_change.hpp"
 #include "core/api/plans/routes.hpp"
 #include "core/describe/json.hpp"
+#include "core/state/children.hpp"
 
 namespace core::api {
 namespace {
@@ -74,14 +76,17 @@ class AllocChanges {
 void add_live_children(const Call& call, const model::Job& parent, json::object& out) {
   json::array ids;
   std::uint64_t count = 0;
+  std::uint64_t waiting = 0;
   if (parent.is_periodic() || parent.is_parameterized())
     call.state().hot_jobs(parent.namespace_, parent.id + "/", [&](const state::Ref<model::Job>& job) {
       const bool is_live = job->parent_id == parent.id && !job->stop && job->status != model::JobStatus::dead;
       if (is_live && ++count <= max_listed_children) ids.emplace_back(job->id);
+      if (state::is_waiting_child(*job, parent.id)) ++waiting;
       return spend_on_row(call.budget);
     });
   out["Children"] = std::move(ids);
   out["ChildCount"] = count;
+  out["WaitingChildCount"] = waiting;
 }
 
 void add_failures(const model::Job& job, const Forecast::Failures& failures, json::object& out) {
@@ -177,7 +182,7 @@ Answer plan_whole_deployment(const Call& call, const model::Job& job, std::vecto
   // An unchanged job starts no deployment, and does not resume one that has failed.
   const AppliedChange applied{.deploys = stored == nullptr || stored->version != next->version,
                               .warnings = std::move(warnings)};
-  json::object out{{"JobModifyIndex", stored != nullptr ? stored->job_modify_index : 0}};
+  json::object out{{"JobModifyIndex", checked_index(call.state(), stored.get())}};
   const AllocChanges changes = add_result(call, call.state(), forecast, *next, applied, out);
   out["Diff"] = diff ? diff_json(stored.get(), &job, changes.by_group) : json::value();
   const json::value answer = std::move(out);

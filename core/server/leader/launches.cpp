@@ -37,6 +37,8 @@ WallTime launches_count_from(Now now, const state::State& state, const model::Jo
   return std::max(registered, last->launch <= seen.at + clock_tolerance ? last->launch : seen.at);
 }
 
+}  // namespace
+
 bool has_running_child(const state::State& state, const model::Job& job) {
   bool found = false;
   state.hot_jobs(job.namespace_, job.id + "/periodic-", [&](const state::Ref<model::Job>& child) {
@@ -51,8 +53,6 @@ bool has_running_child(const state::State& state, const model::Job& job) {
   });
   return found;
 }
-
-}  // namespace
 
 std::optional<WallTime> next_launch(const model::Job& job, WallTime after, const cron::TimeZones* zones) {
   // A parameterized job is not launched itself. Its dispatched children are.
@@ -73,20 +73,25 @@ std::string child_id(const model::Job& job, WallTime launch) {
   return fmt::format("{}/periodic-{}", job.id, floor_seconds(launch));
 }
 
+model::Job child_of(const model::Job& parent, const std::string& id, WallTime now) {
+  model::Job child = parent;
+  child.parent_id = parent.id;
+  child.id = id;
+  child.name = id;
+  child.status = model::JobStatus::pending;
+  child.status_description.clear();
+  child.version_tag.reset();
+  child.stable = false;
+  child.submit_time = now.unix_ns;
+  return child;
+}
+
 state::LaunchJob launch_of(const model::Job& job, WallTime launch, bool child, Now now, Rng& rng) {
   state::LaunchJob command{.namespace_ = job.namespace_, .job_id = job.id, .launch = launch};
   command.time = now.wall;
   if (!child) return command;
-  model::Job launched = job;
-  launched.parent_id = job.id;
-  launched.id = child_id(job, launch);
-  launched.name = launched.id;
+  model::Job launched = child_of(job, child_id(job, launch), now.wall);
   launched.periodic.reset();
-  launched.status = model::JobStatus::pending;
-  launched.status_description.clear();
-  launched.version_tag.reset();
-  launched.stable = false;
-  launched.submit_time = now.wall.unix_ns;
   if (!launched.is_parameterized()) command.eval = evaluation_of(launched, model::EvalTrigger::periodic_job, now, rng);
   command.child = std::move(launched);
   return command;

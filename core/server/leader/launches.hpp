@@ -14,6 +14,10 @@ namespace core::server {
 std::optional<WallTime> next_launch(const model::Job& job, WallTime after, const cron::TimeZones* zones = nullptr);
 /// Returns the ID of the child job for this launch.
 std::string child_id(const model::Job& job, WallTime launch);
+/// Whether a launch of the job is not dead or still stops its tasks, which is what `prohibit_overlap` asks.
+bool has_running_child(const state::State& state, const model::Job& job);
+/// Returns a copy of a periodic or parameterized job as a new child of it.
+model::Job child_of(const model::Job& parent, const std::string& id, WallTime now);
 /// Builds the launch command. If `child` is false, it only records the launch time.
 state::LaunchJob launch_of(const model::Job& job, WallTime launch, bool child, Now now, Rng& rng);
 

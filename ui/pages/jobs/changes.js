@@ -1,5 +1,5 @@
 // Asks for changes to stored jobs, with the servers' plan of their result.
-import { path, put, remove } from '../../lib/api.js';
+import { get, path, put, remove } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { counted } from '../../lib/format.js';
 import { navigate, url } from '../../lib/location.js';
@@ -131,8 +131,14 @@ export function askRunAgain(job) {
     draw: plan => [h('p', 'This stops the job and starts it as a new version. Work that has succeeded runs again too.'),
       planView({ ...plan, Diff: null })],
     run: async plan => {
-      await remove(path`/v1/job/${job.ID}`, { namespace: job.Namespace });
-      await restore({ ...plan, Version: plan.Version + 1 }).catch(error =>
+      const response = await remove(path`/v1/job/${job.ID}`, { namespace: job.Namespace });
+      const start = async () => {
+        const stopped = await get(path`/v1/job/${job.ID}`, { namespace: job.Namespace });
+        if (stopped.JobModifyIndex !== (await response.json()).JobModifyIndex)
+          throw new Error('it was changed in the meantime');
+        await restore({ ...plan, Version: stopped.Version });
+      };
+      await start().catch(error =>
         Promise.reject(new Error(`The job was stopped, but not started again: ${error.message}`)));
       return `${job.Name} runs again.`;
     },
@@ -140,26 +146,28 @@ export function askRunAgain(job) {
 }
 
 /** @param {ChangePlan} plan */
-function childrenNotice({ Children, ChildCount }) {
+function childrenNotice({ Children, ChildCount, WaitingChildCount: waiting }) {
   const shown = Children.slice(0, 5);
   return notice('warn',
     h('strong', `${counted(ChildCount, 'child job')} ${ChildCount === 1 ? 'runs' : 'run'} on, unless stopped too.`),
+    waiting > 0 && ` ${waiting} ${waiting === 1 ? 'is' : 'are'} waiting, and will still start.`,
     h('ul', shown.map(id => h('li', { key: id }, id)),
       ChildCount > shown.length && h('li', `${ChildCount - shown.length} more`)));
 }
 
-function childrenCheckbox() {
-  return checkbox('Also stop the child jobs', 'children');
+/** @param {boolean} someWait */
+function childrenCheckboxes(someWait) {
+  return [someWait && checkbox('Cancel the children that wait', 'waiting'), checkbox('Also stop the child jobs', 'children')];
 }
 
 /**
  * The parent is stopped first, so that it starts no further children.
- * @param {ChangePlan} plan @param {boolean} withChildren
+ * @param {ChangePlan} plan @param {import('../../parts/forms.js').Values} values
  */
-async function stop({ JobID: ID, Namespace }, withChildren) {
-  await remove(path`/v1/job/${ID}`, { namespace: Namespace });
-  let stopped = 0;
-  for (let left = withChildren; left;) {
+async function stop({ JobID: ID, Namespace }, values) {
+  const answer = await remove(path`/v1/job/${ID}`, { namespace: Namespace, cancel_waiting: values.has('waiting') });
+  let stopped = (await answer.json()).CancelledChildren ?? 0;
+  for (let left = values.has('children'); left;) {
     const { Children, ChildCount } = await planChange({ ID, Namespace }, { Action: 'stop' });
     for (const child of Children) await remove(path`/v1/job/${child}`, { namespace: Namespace });
     stopped += Children.length;
@@ -170,7 +178,7 @@ async function stop({ JobID: ID, Namespace }, withChildren) {
 
 /** @param {ChangePlan} plan */
 function stopView(plan) {
-  return plan.ChildCount > 0 ? [childrenNotice(plan), childrenCheckbox()] : planView(plan);
+  return plan.ChildCount > 0 ? [childrenNotice(plan), childrenCheckboxes(plan.WaitingChildCount > 0)] : planView(plan);
 }
 
 /** @param {Job} job */
@@ -183,7 +191,7 @@ export function askStop(job) {
     plan: () => planChange(job, { Action: 'stop' }),
     basis: basisOf,
     draw: stopView,
-    run: (plan, values) => stop(plan, values.has('children')),
+    run: (plan, values) => stop(plan, values),
   });
 }
 
@@ -196,7 +204,7 @@ export function askPurge(job) {
     draw: plan => [h('p', 'The job and all its versions are deleted. This cannot be undone.'),
       plan.ChildCount + (plan.ChangeCount ?? 0) > 0 && stopView(plan)],
     run: async (plan, values) => {
-      if (values.has('children')) await stop(plan, true);
+      if (values.has('children') || values.has('waiting')) await stop(plan, values);
       await remove(path`/v1/job/${job.ID}`, { namespace: job.Namespace, purge: true });
       navigate(url('/jobs'));
       return `${job.Name} was purged.`;
@@ -212,8 +220,9 @@ export function askStopAll(jobs) {
     plan: () => planChanges(jobs.map(({ ID, Namespace }) => ({ ID, Namespace, Action: 'stop' })), isAllowed),
     basis: basisOfAll,
     hasEffect: rows => rows.some(row => !row.skipped),
-    draw: rows => [drawAll(rows), rows.some(row => row.plan?.ChildCount > 0) && childrenCheckbox()],
-    run: (rows, values) => runEach(rows, row => stop(row.plan, values.has('children'))),
+    draw: rows => [drawAll(rows), rows.some(row => row.plan?.ChildCount > 0) &&
+      childrenCheckboxes(rows.some(row => row.plan?.WaitingChildCount > 0))],
+    run: (rows, values) => runEach(rows, row => stop(row.plan, values)),
   });
 }
 

@@ -1,12 +1,13 @@
 // The result of a batch job, or the latest results of a periodic or parameterized one. These outlast the runs.
-import { path } from '../../lib/api.js';
+import { path, put } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { durationText } from '../../lib/duration.js';
 import { toDate } from '../../lib/format.js';
 import { allocUrl, jobUrl } from '../../lib/location.js';
 import { can } from '../../lib/session.js';
 import { peek, redraw, remember } from '../../lib/store.js';
-import { ago, badge, card, facts, link, toneOf } from '../../parts/basics.js';
+import { ago, badge, button, card, facts, link, toneOf } from '../../parts/basics.js';
+import { ask } from '../../parts/dialog.js';
 
 /**
  * @typedef {{JobID: string, Result: string, Cause: string, AllocID: string, LaunchTime: number, EndTime: number,
@@ -32,8 +33,24 @@ function keyOf(run) {
   return `${run.JobID} ${run.LaunchTime}`;
 }
 
+/**
+ * A job without a parent has "Run again" instead.
+ * @param {Job} job the run itself or its parent @param {Run} run
+ */
+function retryButton({ ID, ParentID, Namespace: namespace }, { JobID, Result, Collected }) {
+  const parent = JobID === ID ? ParentID : ID;
+  if (!parent || !JobID || Collected || Result === 'succeeded') return false;
+  return can(JobID.startsWith(`${parent}/dispatch-`) ? 'dispatch-job' : 'force-periodic-job', namespace) &&
+    button('Retry run', () => ask({
+      title: `Retry ${JobID}?`, submit: 'Retry', done: 'The run is being retried.',
+      text: `It runs again with its payload and metadata, and otherwise as the current version of ${parent} says.`,
+      run: () => put(path`/v1/job/${JobID}/retry`, { namespace }),
+    }), 'small');
+}
+
 /** @param {Job} job @param {Run} run */
-function runFacts({ ID, Namespace }, run) {
+function runFacts(job, run) {
+  const { ID, Namespace } = job;
   const seconds = Math.max(0, Math.round((run.EndTime - run.LaunchTime) / 1e9));
   const name = run.JobID.slice(ID.length + 1);
   return facts([
@@ -41,6 +58,7 @@ function runFacts({ ID, Namespace }, run) {
     ['Ended after', run.JobID && (durationText(seconds * 1e9) || 'less than 1s')], ['Cause', run.Cause],
     ['Run', name && (run.Collected ? `${name} (garbage collected)` : link(name, jobUrl(run.JobID, Namespace)))],
     ['Output', run.AllocID && !run.Collected && can('read-logs', Namespace) && link('Logs', allocUrl(run.AllocID, 'logs'))],
+    ['Action', retryButton(job, run)],
   ]);
 }
 

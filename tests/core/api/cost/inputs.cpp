@@ -75,6 +75,7 @@ const std::map<std::string, std::string, std::less<>> routes_without_body{
     {"PUT /v1/job/:id/hold", ""},
     {"PUT /v1/job/:id/release", ""},
     {"PUT /v1/job/:id/redeploy", ""},
+    {"PUT /v1/job/:id/retry", ""},
     {"PUT /v1/node/:uuid/evaluate", ""},
     {"PUT /v1/node/:uuid/purge", ""},
     {"PUT /v1/allocation/:uuid/stop", ""},
