@@ -169,9 +169,8 @@ constexpr Command job_commands[] = {
     {.name = "job start",
      .arguments = "[options] <job>",
      .synopsis = "Start a stopped job again",
-     .help =
-         "Registers a stopped job again, unchanged, and monitors its evaluation. If the dependencies of its current "
-         "version were never met, this starts the newest version that has run.",
+     .help = "Registers a stopped job again, unchanged, and monitors its evaluation. If the dependencies of its\n"
+             "current version were never met, this starts the newest version that has run.",
      .run = job_start,
      .aliases = "start"},
     {.name = "job status",

@@ -6,6 +6,7 @@
 #include "agent/cli/commands.hpp"
 #include "agent/cli/jobs/eval_format.hpp"
 #include "agent/cli/jobs/job_format.hpp"
+#include "agent/cli/jobs/job_versions.hpp"
 #include "agent/cli/jobs/plan_format.hpp"
 #include "agent/cli/jobs/runs.hpp"
 #include "agent/cli/lookup.hpp"
@@ -19,14 +20,28 @@ struct HistoryFlags {
   std::string version, diff_tag, diff_version;
 };
 
-std::string format_version(const Json& job, const Json& diff, const Json& history, bool full, const Paint& paint) {
+/// Returns the entry of the history, newest first, that has made the version, or null.
+const Json* origin_of(const Json& job, std::span<const Json> entries) {
+  // The entry of an update that was discarded shares its index with that of the version that has discarded it.
+  auto found = std::ranges::find_if(entries, [&](const Json& entry) {
+    return number(entry, "Index") == number(job, "JobModifyIndex") && text(entry, "Kind") != "discarded";
+  });
+  // An update that has waited has the index at which it started.
+  if (found != entries.end() && text(*found, "Kind") == "dependencies-met")
+    found = std::ranges::find(found + 1, entries.end(), number(*found, "Version"),
+                              [](const Json& entry) { return number(entry, "Version"); });
+  return found != entries.end() ? &*found : nullptr;
+}
+
+std::string format_version(const Json& job, const Json& diff, const Json& history, bool full, const Style& style) {
   std::vector<Row> rows{{"Version", std::to_string(number(job, "Version"))},
                         {"Stable", truth(job, "Stable") ? "true" : "false"},
                         {"Submit Date", format_time(number(job, "SubmitTime"))}};
-  const auto changes = items(history, "Entries");
-  const auto change =
-      std::ranges::find(changes, number(job, "JobModifyIndex"), [](const Json& one) { return number(one, "Index"); });
-  if (change != changes.end()) {
+  if (has(job, "Wait") || truth(at(job, "Admission"), "IsUpdate"))
+    rows.push_back({"Status", has(job, "Wait") ? text(job, "Wait") : "started under a later number"});
+  for (std::string& run : describe_runs(at(job, {"Admission", "MetBy"}), style.now))
+    rows.push_back({"Dependency", "met by " + std::move(run)});
+  if (const Json* const change = origin_of(job, items(history, "Entries"))) {
     rows.push_back({"Author", format_author(at(*change, "Author"), {})});
     if (text(*change, "Kind") != "submitted") rows.push_back({"Change", text(*change, "Text")});
   }
@@ -35,7 +50,7 @@ std::string format_version(const Json& job, const Json& diff, const Json& histor
     rows.push_back({"Tag Description", remark});
   const std::size_t first_block = rows.size();
   if (diff.is_object() && text(diff, "Type") != "None")
-    rows.push_back({"Diff", "\n" + trimmed(format_job_diff(diff, false, paint))});
+    rows.push_back({"Diff", "\n" + trimmed(format_job_diff(diff, false, style.paint))});
   if (full) rows.push_back({"Full", "JSON Job:\n" + pretty(job)});
   return format_pairs(rows, first_block);
 }
@@ -47,7 +62,7 @@ int show_versions(Call& call, const Json& answer, const Json& history, const His
   for (std::size_t i = 0; i < versions.size(); ++i) {
     if (!flags.version.empty() && std::to_string(number(versions[i], "Version")) != flags.version) continue;
     if (!out.empty()) out += "\n\n";
-    out += format_version(versions[i], i < diffs.size() ? diffs[i] : Json(), history, flags.full, call.paint());
+    out += format_version(versions[i], i < diffs.size() ? diffs[i] : Json(), history, flags.full, call.style(false));
   }
   if (out.empty()) return call.fail("Error printing job history for non-existing job or job version");
   call.output(out);

@@ -6,9 +6,9 @@
 #include "agent/cli/commands.hpp"
 #include "agent/cli/jobs/job_file.hpp"
 #include "agent/cli/jobs/job_format.hpp"
+#include "agent/cli/jobs/job_versions.hpp"
 #include "agent/cli/jobs/monitor.hpp"
 #include "agent/cli/jobs/plan_format.hpp"
-#include "agent/cli/jobs/runs.hpp"
 #include "core/jobspec/api_json.hpp"
 
 namespace agent::cli {
@@ -80,7 +80,7 @@ int job_run(Call& call) {
       .add("preserve-counts", flags.preserve_counts, "Keep the current counts of the job's groups.")
       .add("preserve-resources", flags.preserve_resources, "Keep the current resources of the job's tasks.")
       .add("wait", flags.wait,
-           "Wait for a batch job to end. Exit with 2 if it failed, 3 if it timed out, 4 if cancelled.")
+           "Wait for a batch job to end. Exit with 2 if it failed, 3 if it timed out, 4 if cancelled or skipped.")
       .add("verbose", flags.verbose, "Show full IDs.");
   call.takes_ui_flag();
   if (!call.parse()) return call.exit();
@@ -109,10 +109,9 @@ int job_run(Call& call) {
   warn(call, text(*answer, "Warnings"));
   call.set_ui_page({"View this job", "/jobs/" + ui_name(call.api(), text(at(*body, "Job"), "ID"))});
   const auto eval = text(*answer, "EvalID");
-  if (followed && !eval.empty()) {
-    const int code = monitor_evaluation(call, eval, flags.verbose);
-    return flags.wait ? wait_for_run(call, text(at(*body, "Job"), "ID")) : code;
-  }
+  if (followed && !eval.empty()) return monitor_submission(call, *answer, flags.wait, flags.verbose);
+  // Scripts parse the standard output.
+  for (const auto& run : describe_runs(at(*answer, "MetBy"), call.io().now())) call.warn("Dependency met by " + run);
   call.output("Job registration successful");
   if (const auto next = format_next_launch(at(*body, "Job"), call.io()); !next.empty())
     call.output("Approximate next launch time: " + next);

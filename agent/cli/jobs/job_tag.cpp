@@ -26,14 +26,20 @@ int job_tag_apply(Call& call) {
   std::string name, description, version;
   call.flags.add("name", name, "Name of the tag. Must be unique within the job.");
   call.flags.add("description", description, "Description of the tag, shown in the job history.");
-  call.flags.add("version", version, "Version to tag. Defaults to the latest.");
+  call.flags.add("version", version, "Version to tag. Defaults to the latest, which may be waiting.");
   if (!call.parse()) return call.exit();
   const auto job = job_to_tag(call, name);
   if (!job) return job.error();
+  bool waits = false;
   if (version.empty()) {
-    const auto newest = call.api().get("/v1/job/" + url_escaped(*job));
-    if (!newest) return call.fail("Error retrieving job versions: " + newest.error().text);
-    version = std::to_string(number(*newest, "Version"));
+    // The gate is read first: if it opens in between, the update is still the one that is tagged.
+    const Json gate = call.api().get("/v1/job/" + url_escaped(*job) + "/gate").value_or(Json());
+    const auto current = call.api().get("/v1/job/" + url_escaped(*job));
+    if (!current) return call.fail("Error retrieving job versions: " + current.error().text);
+    waits = text(gate, "Stage") == "dependency" && at(gate, "Version").is_number();
+    version = std::to_string(number(waits ? gate : *current, "Version"));
+    if (!waits && truth(gate, "IsUpdate"))
+      call.warn(fmt::format("{}. The tag names the current version instead.", text(gate, "Description")));
   }
   const auto parsed = parse_json(version);
   if (!parsed || !std::ranges::all_of(version, [](char c) { return c >= '0' && c <= '9'; }))
@@ -42,6 +48,7 @@ int job_tag_apply(Call& call) {
   const auto answer = call.api().put(path_of(*job, name), {}, &body);
   if (!answer) return call.fail("Error tagging job version: " + answer.error().text);
   call.output(fmt::format("Job version {} tagged with name \"{}\"", version, name));
+  if (waits) call.output(fmt::format("Version {} waits for its dependencies, and has not started.", version));
   return 0;
 }
 

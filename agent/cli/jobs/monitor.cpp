@@ -4,8 +4,10 @@
 
 #include "agent/cli/jobs/deployment_format.hpp"
 #include "agent/cli/jobs/gate_monitor.hpp"
+#include "agent/cli/jobs/job_versions.hpp"
 #include "agent/cli/jobs/live_problems.hpp"
 #include "agent/cli/jobs/placement.hpp"
+#include "agent/cli/jobs/runs.hpp"
 #include "agent/cli/output/times.hpp"
 
 namespace agent::cli {
@@ -88,47 +90,92 @@ std::vector<std::string> EvalMonitor::conclude(const Json& eval, std::int64_t no
   return out;
 }
 
-int monitor_evaluation(Call& call, std::string id, bool verbose) {
-  const auto style = call.style(verbose);
+namespace {
+
+struct Followed {
+  Json eval;                // the last one, as it was last read; null if it could not be read
+  std::optional<int> code;  // unless all went well so far
+};
+
+Followed follow_to_end(Call& call, const std::string& id, GateMonitor& gate, bool verbose) {
+  const auto failed = [&](const std::string& why) { return Followed{{}, call.fail(heading(call.io().now(), why))}; };
+  EvalMonitor monitor(verbose);
+  call.output(heading(call.io().now(), "Monitoring evaluation " + quoted(call.style(verbose).id(id))));
+  for (;; call.io().sleep(poll_interval)) {
+    auto eval = gate.get(call, "/v1/evaluation/" + url_escaped(id));
+    if (!eval && eval.error().status == 404) return failed("No evaluation with id " + quoted(id) + " found");
+    if (!eval) return failed("Error reading evaluation: " + eval.error().text);
+    const auto allocs = gate.get(call, "/v1/evaluation/" + url_escaped(id) + "/allocations");
+    if (!allocs) return failed("Error reading allocations: " + allocs.error().text);
+    for (const auto& line : monitor.update(*eval, *allocs, call.io().now())) call.output(line);
+    if (const auto code = gate.update(call, *eval)) return {std::move(*eval), code};
+    if (!eval->is_object()) return failed("Error reading evaluation: the response is not an evaluation");
+    if (!EvalMonitor::ended(*eval)) continue;
+    for (const auto& line : monitor.conclude(*eval, call.io().now())) call.output(line);
+    return {std::move(*eval), std::nullopt};
+  }
+}
+
+Followed follow_chain(Call& call, std::string id, GateMonitor& gate, bool verbose) {
+  Followed last;
   bool unplaced = false;
-  std::string deployment;
   for (int followed = 0; followed < max_evaluations; ++followed) {
-    EvalMonitor monitor(verbose);
-    GateMonitor gate;
-    call.output(heading(call.io().now(), "Monitoring evaluation " + quoted(style.id(id))));
-    Json eval;
-    while (true) {
-      auto answer = gate.get(call, "/v1/evaluation/" + url_escaped(id));
-      if (!answer && answer.error().status == 404) {
-        return call.fail(heading(call.io().now(), "No evaluation with id " + quoted(id) + " found"));
-      }
-      if (!answer) return call.fail(heading(call.io().now(), "Error reading evaluation: " + answer.error().text));
-      eval = std::move(*answer);
-      auto allocs = gate.get(call, "/v1/evaluation/" + url_escaped(id) + "/allocations");
-      if (!allocs) return call.fail(heading(call.io().now(), "Error reading allocations: " + allocs.error().text));
-      for (const auto& line : monitor.update(eval, *allocs, call.io().now())) call.output(line);
-      if (const auto code = gate.update(call, eval)) return *code;
-      if (EvalMonitor::ended(eval)) break;
-      if (!eval.is_object())
-        return call.fail(heading(call.io().now(), "Error reading evaluation: the response is not an evaluation"));
-      call.io().sleep(poll_interval);
+    last = follow_to_end(call, id, gate, verbose);
+    if (last.code) return last;
+    if (size(at(last.eval, "FailedTGAllocs")) > 0) {
+      ProblemMonitor(call, verbose).look(last.eval, true);
+      unplaced = true;
     }
-    for (const auto& line : monitor.conclude(eval, call.io().now())) call.output(line);
-    if (size(at(eval, "FailedTGAllocs")) > 0) ProblemMonitor(call, verbose).look(eval, true);
-    unplaced = unplaced || size(at(eval, "FailedTGAllocs")) > 0;
-    deployment = text(eval, "DeploymentID");
-    id = text(eval, "NextEval");
+    id = text(last.eval, "NextEval");
     if (id.empty()) break;
-    if (const auto wait = number(eval, "Wait"); wait > 0) {
-      call.output(heading(call.io().now(),
-                          fmt::format("Monitoring next evaluation {} in {}", quoted(style.id(id)), go_duration(wait))));
+    if (const auto wait = number(last.eval, "Wait"); wait > 0) {
+      call.output(heading(call.io().now(), fmt::format("Monitoring next evaluation {} in {}",
+                                                       quoted(call.style(verbose).id(id)), go_duration(wait))));
       call.io().sleep(wait);
     }
   }
-  if (unplaced) return 2;
-  if (deployment.empty()) return 0;
-  call.output(heading(call.io().now(), "Monitoring deployment " + quoted(style.id(deployment))));
-  return monitor_deployment(call, deployment, verbose) ? 0 : 1;
+  if (unplaced) last.code = 2;
+  return last;
+}
+
+int follow_deployment(Call& call, const Followed& followed, bool verbose) {
+  const std::string id = text(followed.eval, "DeploymentID");
+  if (followed.code || id.empty()) return followed.code.value_or(0);
+  call.output(heading(call.io().now(), "Monitoring deployment " + quoted(call.style(verbose).id(id))));
+  return monitor_deployment(call, id, verbose) ? 0 : 1;
+}
+
+// A scheduler takes the version that is current when it runs, which can be newer than that of its evaluation.
+int check_version(Call& call, const Json& eval) {
+  const Json versions = call.api().get("/v1/job/" + url_escaped(text(eval, "JobID")) + "/versions").value_or(Json());
+  const std::string id = text(eval, "DeploymentID");
+  const Json deployment = id.empty() ? Json() : call.api().get("/v1/deployment/" + url_escaped(id)).value_or(Json());
+  const Json& ran = deployment.is_object() ? find_version(versions, "Version", number(deployment, "JobVersion"))
+                                           : current_version(versions);
+  if (!replaces(versions, ran, number(eval, "JobModifyIndex"))) return 0;
+  return call.fail(
+      heading(call.io().now(), fmt::format("Version {} has replaced the submitted version", number(ran, "Version"))));
+}
+
+}  // namespace
+
+int monitor_evaluation(Call& call, std::string id, bool verbose) {
+  GateMonitor gate(GateMonitor::Config{});
+  return follow_deployment(call, follow_chain(call, std::move(id), gate, verbose), verbose);
+}
+
+int monitor_submission(Call& call, const Json& response, bool awaits_result, bool verbose) {
+  const auto runs = describe_runs(at(response, "MetBy"), call.io().now());
+  for (const std::string& run : runs) call.output(heading(call.io().now(), "Dependency met by " + run));
+  GateMonitor gate({.is_unmet = has(response, "JobVersion") && runs.empty(), .awaits_result = awaits_result});
+  const Followed followed = follow_chain(call, text(response, "EvalID"), gate, verbose);
+  if (awaits_result && followed.eval.is_object()) {
+    const std::string job_id = text(followed.eval, "JobID");
+    return gate.result().is_object() ? report_run(call, job_id, gate.result())
+                                     : wait_for_run(call, job_id, number(followed.eval, "JobModifyIndex"));
+  }
+  const int code = follow_deployment(call, followed, verbose);
+  return code != 0 || text(followed.eval, "Type").ends_with("batch") ? code : check_version(call, followed.eval);
 }
 
 bool monitor_deployment(Call& call, std::string id, bool verbose, core::Duration pause) {

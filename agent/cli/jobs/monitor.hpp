@@ -35,6 +35,9 @@ class EvalMonitor {
 
 /// Exit code: 0, 1 when it cannot be followed, 2 when allocations could not be placed.
 int monitor_evaluation(Call& call, std::string id, bool verbose);
+/// Monitors the evaluation of a registration, given its response, and fails if another version has run in its place.
+/// With `awaits_result` it waits for the end of a batch job's run, and returns the exit code for its result.
+int monitor_submission(Call& call, const Json& response, bool awaits_result, bool verbose);
 /// Prints a deployment whenever it changes, until it is over. A failed one is followed by what takes its place. Whether
 /// the last one went well.
 bool monitor_deployment(Call& call, std::string id, bool verbose, core::Duration pause = std::chrono::seconds(1));

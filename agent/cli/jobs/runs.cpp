@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "agent/cli/jobs/job_versions.hpp"
+
 namespace agent::cli {
 namespace {
 
@@ -75,20 +77,31 @@ std::string format_author(const Json& author, const Style& style) {
   return trimmed(fmt::format("{} (token {})", text(author, "Name"), style.id(accessor)));
 }
 
-int wait_for_run(Call& call, const std::string& job_id) {
+int report_run(Call& call, const std::string& job_id, const Json& run) {
+  const std::string_view words = text(run, "Result") == "skipped" ? "was skipped, and did not run" : form_of(run).words;
+  call.output(with_cause(fmt::format("Job {} {}", quoted(job_id), words), run));
+  return form_of(run).exit_code;
+}
+
+int wait_for_run(Call& call, const std::string& job_id, std::int64_t job_modify_index) {
   constexpr int max_failures = 60;  // in a row: a run may outlast an election or a restart of the agent
+  const std::string path = "/v1/job/" + url_escaped(job_id);
   for (int failures = 0;; call.io().sleep(nanos_per_second)) {
-    const auto runs = call.api().get("/v1/job/" + url_escaped(job_id) + "/runs");
-    if (!runs) {
-      if (runs.error().status != 403 && runs.error().status != 404 && ++failures < max_failures) continue;
-      return call.fail("Error querying the job's result: " + runs.error().text);
+    const auto runs = call.api().get(path + "/runs");
+    // They are read second, so that a version that is still the current one was so when the result was read.
+    const auto versions = runs && job_modify_index > 0 ? call.api().get(path + "/versions") : runs;
+    if (!versions) {
+      if (versions.error().status != 403 && versions.error().status != 404 && ++failures < max_failures) continue;
+      return call.fail("Error querying the job's result: " + versions.error().text);
     }
     failures = 0;
     if (!has(*runs, "Runs")) return call.fail("Error querying the job's result: the response has no runs");
-    const Json& run = at(*runs, "Run");
-    if (!run.is_object()) continue;
-    call.output(with_cause(fmt::format("Job {} {}", quoted(job_id), form_of(run).words), run));
-    return form_of(run).exit_code;
+    if (const Json& current = current_version(*versions); replaces(*versions, current, job_modify_index)) {
+      const std::string cause =
+          fmt::format("version {} has replaced the submitted version", number(current, "Version"));
+      return report_run(call, job_id, boost::json::object{{"Result", "cancelled"}, {"Cause", cause}});
+    }
+    if (const Json& run = at(*runs, "Run"); run.is_object()) return report_run(call, job_id, run);
   }
 }
 

@@ -17,8 +17,8 @@ constexpr std::size_t max_reverted_allocs_named = 20;
 const model::Deployment* reverting_deployment(const Call& call, const model::Job& job) {
   const model::Deployment* out = nullptr;
   call.state().deployments_of_job(job.namespace_, job.id, [&](const state::Ref<model::Deployment>& one) {
-    if (one->status == model::DeploymentStatus::failed && one->job_version + 1 == job.version &&
-        one->job_create_index == job.create_index &&
+    if (one->status == model::DeploymentStatus::failed && job.version > 0 &&
+        one->job_version == job.previous_version() && one->job_create_index == job.create_index &&
         std::ranges::any_of(one->task_groups, [](const auto& group) { return group.second.auto_revert; }))
       out = one.get();
     return spend_on_row(call.budget);

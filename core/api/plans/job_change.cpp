@@ -9,6 +9,7 @@
 #include "core/api/jobs/job_intake.hpp"
 #include "core/api/jobs/scaling.hpp"
 #include "core/server/leader/rollback.hpp"
+#include "core/state/gates.hpp"
 
 namespace core::api {
 namespace {
@@ -28,6 +29,7 @@ struct ChangeContext {
   ChangeResult register_version(model::Job next, AppliedChange result) const {
     next.version_tag.reset();
     next.stable = false;
+    next.admission.reset();
     result.deploys = true;
     return apply(state::RegisterJob{std::move(next), {}, {}, call.now.wall}, std::move(result));
   }
@@ -46,13 +48,24 @@ ChangeResult forecast_stop(const ChangeContext& in) {
   return in.apply(state::DeregisterJob{in.job.namespace_, in.job.id, false, std::nullopt, in.call.now.wall}, {});
 }
 
+// A version whose dependencies have failed after a stop leaves the job as the stop did. If no version has run, the
+// newest one waits again.
 ChangeResult forecast_start(const ChangeContext& in) {
-  if (!in.job.stop) return std::unexpected("the job is not stopped");
-  state::Ref<model::Job> last;
-  in.forecast.state().job_versions(in.job.namespace_, in.job.id, [&](const state::Ref<model::Job>& version) {
-    if (!version->stop) last = version;
-    return last == nullptr;
+  const state::State& state = in.forecast.state();
+  state::Ref<model::Job> newest;
+  state::Ref<model::Job> ran;
+  bool was_stopped = false;
+  state.job_versions(in.job.namespace_, in.job.id, [&](const state::Ref<model::Job>& version) {
+    was_stopped = was_stopped || version->stop;
+    if (version->stop) return true;
+    if (newest == nullptr) newest = version;
+    if (version->admission == nullptr || !version->admission->unmet) ran = version;
+    return ran == nullptr;
   });
+  const auto gate = state::gate_of(state, in.job);
+  const bool has_failed = gate != nullptr && gate->stage == model::GateStage::failed;
+  if (!in.job.stop && !(has_failed && was_stopped && ran != nullptr)) return std::unexpected("the job is not stopped");
+  const state::Ref<model::Job> last = ran != nullptr ? ran : newest;
   if (last == nullptr) return std::unexpected("all stored versions of the job are stopped; edit it and run it");
   return in.restore(*last);
 }
@@ -67,8 +80,8 @@ ChangeResult forecast_rerun(const ChangeContext& in) {
 }
 
 ChangeResult forecast_revert(const ChangeContext& in) {
-  const auto wanted =
-      in.forecast.state().job_version(in.job.namespace_, in.job.id, static_cast<std::uint64_t>(in.change.version));
+  const auto wanted = in.forecast.state().submitted_version(in.job.namespace_, in.job.id,
+                                                            static_cast<std::uint64_t>(in.change.version));
   if (wanted == nullptr) return std::unexpected(fmt::format("version {} not found", in.change.version));
   if (wanted->version == in.job.version) return std::unexpected("can't revert to current version");
   return in.restore(*wanted);
