@@ -200,3 +200,29 @@ class Jobs(stage.Case):
         self.ui.screenshots("waiting")
         self.api.request("DELETE", "/v1/job/schema")
         self.ui.see("This job could not start")
+
+    def test_an_update_that_waits_is_a_version_and_the_job_can_be_edited_and_started(self):
+        def source(name):
+            return stage.job("carts", memory=16, more=f'dependency {{\n job {{ name = "{name}" }}\n}}')
+        self.stage.run(stage.job("carts", memory=16))
+        self.stage.run(source("first"))
+        for name in ("carts", "second"):
+            self.addCleanup(self.api.request, "DELETE", f"/v1/job/{name}?purge=true")
+        self.ui.go("/jobs/carts@default")
+        self.ui.see("An update is waiting")
+        self.ui.click("Version 1")
+        self.ui.see("Version 1\nwaiting", "Version 0\ncurrent")
+        self.edit(source("second"))
+        self.ui.see("This discards version 1")
+        self.ui.click("Run job")
+        self.ui.click("Version 2")
+        self.ui.see("Version 2\nwaiting", "Version 1\nnever started")
+
+        self.api.request("DELETE", "/v1/job/carts")
+        self.stage.run(source("second"))
+        self.stage.run(stage.job("second", memory=16, kind="batch"))
+        self.api.request("DELETE", "/v1/job/second")
+        self.ui.go("/jobs/carts@default")
+        self.ui.confirm("Start version 0", "Start job")
+        self.ui.see_no("could not start")
+        self.assertNotIn("Dependencies", self.api.read("/v1/job/carts"))

@@ -4,7 +4,10 @@ import { shortId } from '../lib/format.js';
 import { peek } from '../lib/store.js';
 import { card, timeline, toneOf } from './basics.js';
 
-/** @param {Query} subject a job with its namespace, or a node @returns {(Activity & {Index: number})[]} newest first */
+/**
+ * @param {Query} subject a job with its namespace, or a node
+ * @returns {(Activity & {Index: number, Kind: string, Version?: number})[]} newest first
+ */
 export function historyOf(subject) {
   return peek('/v1/history', { ...subject, limit: 100 }).data?.Entries ?? [];
 }

@@ -1,5 +1,5 @@
 // Plans the job in the editor, and runs it only if the job is still the one that the plan was made for.
-import { path, put } from '../../lib/api.js';
+import { get, path, put } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { jobUrl, navigate } from '../../lib/location.js';
 import { redraw } from '../../lib/store.js';
@@ -74,6 +74,19 @@ function requestPlan({ job, counts }) {
 }
 
 /**
+ * Whether the plan was made for the version that the draft has opened. While an update waits, the plan has that one's index.
+ * @param {Draft} draft @param {Job} job @param {Plan} plan
+ */
+async function isOfOpened({ opened }, job, plan) {
+  if (plan.JobModifyIndex === opened.index) return true;
+  /** @type {Job[]} */
+  const [newest, ...older] = (await get(path`/v1/job/${job.ID}/versions`, { namespace: job.Namespace })
+    .catch(error => error.status === 404 ? undefined : Promise.reject(error)))?.Versions ?? [];
+  return Boolean(newest?.Admission?.IsUpdate) && newest.JobModifyIndex === plan.JobModifyIndex &&
+    older.find(one => !one.Admission?.IsUpdate)?.JobModifyIndex === opened.index;
+}
+
+/**
  * Returns nothing if the draft has a conflict.
  * @param {Draft} draft @param {string} namespace unless the job names one @returns {Promise<Planned | undefined>}
  */
@@ -84,7 +97,7 @@ export async function makePlan(draft, namespace) {
     const job = { ...parsed.job, Namespace: parsed.job.Namespace || namespace };
     const counts = await differentCounts(draft, job);
     const plan = await requestPlan({ job, counts });
-    if (!isEdited(draft, job) || plan.JobModifyIndex === draft.opened.index) return { ...parsed, job, counts, plan };
+    if (!isEdited(draft, job) || await isOfOpened(draft, job, plan)) return { ...parsed, job, counts, plan };
   }
   throw new Error('The job keeps changing. Try again.');
 }

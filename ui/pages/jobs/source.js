@@ -12,7 +12,7 @@ import { memberFields, membersOf } from '../../parts/draft-fields.js';
 /** @typedef {'source' | 'definition'} Format */
 
 const SET_BY_SERVERS = ['Status', 'StatusDescription', 'Stable', 'Stop', 'Version', 'VersionTag', 'SubmitTime', 'NomadTokenID',
-  'CreateIndex', 'ModifyIndex', 'JobModifyIndex'];
+  'CreateIndex', 'ModifyIndex', 'JobModifyIndex', 'Admission', 'Wait'];
 /** @type {Dict<string>} */
 const LABELS = { source: 'Job file', definition: 'JSON definition', variables: 'Variable file' };
 
@@ -51,7 +51,7 @@ async function readFields(job) {
 export async function versionFields(id, namespace, version) {
   /** @type {Job[]} */
   const versions = (await get(path`/v1/job/${id}/versions`, { namespace })).Versions;
-  const job = versions.find(one => !version || String(one.Version) === version);
+  const job = versions.find(one => version ? String(one.Version) === version : !one.Admission?.IsUpdate);
   if (!job) throw new ApiError(404, `version ${version} of the job is not kept`);
   return readFields(job);
 }

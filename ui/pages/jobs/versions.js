@@ -59,8 +59,15 @@ function versionButtons(job, version) {
     mayClone && !isCurrent &&
       linkButton('Clone as new version', jobUrl(ID, namespace, 'definition', { edit: true, version: Version }), 'small'),
     mayClone && linkButton('Clone as new job', url('/jobs/run', { from: `${ID}@${namespace}`, version: Version }), 'small'),
-    !isCurrent && can('revert-job', namespace) && button('Revert to this', () => askRevert(job, Version), 'small'),
+    !isCurrent && !version.Wait && !version.Admission?.IsUpdate && can('revert-job', namespace) &&
+      button('Revert to this', () => askRevert(job, Version), 'small'),
   ];
+}
+
+/** @param {Job} version */
+function waitBadge({ Wait, Admission }) {
+  if (Wait) return badge(Wait, Wait === 'waiting' ? 'busy' : 'warn');
+  return Admission?.IsUpdate && badge('started under a later number');
 }
 
 /** @param {Job} job */
@@ -68,8 +75,13 @@ export function versionsTab(job) {
   /** @type {{Versions: Job[], Diffs: Diff[] | null}} */
   const { Versions, Diffs } = need(path`/v1/job/${job.ID}/versions`, { namespace: job.Namespace, diffs: true });
   const history = historyOf({ namespace: job.Namespace, job: job.ID });
-  const authorOf = (/** @type {Job} */ version) =>
-    byAuthor(history.find(entry => entry.Index === version.JobModifyIndex && entry.Author));
+  // An update that has waited has the index at which it started, so its author is that of the submission before.
+  const authorOf = (/** @type {Job} */ version) => {
+    const own = history.filter(entry => entry.Index === version.JobModifyIndex);
+    const met = own.find(entry => entry.Kind === 'dependencies-met');
+    return byAuthor(met ? history.find(entry => entry.Index < met.Index && entry.Version === met.Version)
+      : own.find(entry => entry.Author));
+  };
   const base = Versions.find(version => String(version.Version) === query('diff_version'));
   /** @param {Job} version @param {number} at */
   const difference = (version, at) => {
@@ -84,7 +96,7 @@ export function versionsTab(job) {
     Versions.length > 1 &&
       filters(selectFilter('Compare with', 'diff_version', [['', 'Compare with the version before'], ...choices])),
     Versions.map((version, at) => h('div', { key: `version ${version.Version}` }, card(
-      [`Version ${version.Version} `, version.Version === job.Version && badge('current'),
+      [`Version ${version.Version} `, version.Version === job.Version && badge('current'), waitBadge(version),
         version.Stop ? badge('stopped') : version.Stable && badge('stable'),
         version.VersionTag && tags([version.VersionTag.Name])],
       [version.VersionTag?.Description && h('p.description', version.VersionTag.Description), difference(version, at)],
