@@ -55,10 +55,10 @@ class Member(support.Agent):
     def read(self, path):
         return json.loads(self.type("operator", "api", "-X", "GET", path))
 
-    def served(self, authority):
-        """The certificate that its HTTP port presents, verified."""
+    def served(self, authority, name="localhost"):
+        """The certificate that its HTTP port presents, verified. Only a role's name gets the chain to all earlier CAs."""
         with socket.create_connection((self.ip, 4646)) as plain:
-            with ssl.create_default_context(cadata=authority).wrap_socket(plain, server_hostname="localhost") as secure:
+            with ssl.create_default_context(cadata=authority).wrap_socket(plain, server_hostname=name) as secure:
                 return secure.getpeercert()
 
     def backups(self):

@@ -76,7 +76,8 @@ class ManagedTest(ManagedCase):
         new_ca, serials = one.type("cluster", "ca", "show"), set()
         self.assertNotIn(first_ca, new_ca)
         while time.time() < ends + 1 or len(serials) < 4:
-            serials |= {machine.served(first_ca)["serialNumber"] for machine in (one, running)}
+            serials |= {machine.served(first_ca, f"{role}.global.nomad")["serialNumber"]
+                        for machine, role in ((one, "server"), (running, "client"))}
             time.sleep(1)
         self.assertLessEqual(running.output().count("renewed the TLS certificate"), 3 + (time.time() - began) / 20)
         away.start()
