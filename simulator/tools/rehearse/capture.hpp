@@ -43,7 +43,7 @@ struct Capture {
   std::vector<CapturedServer> servers;  // only the Raft voters
   boost::json::object server_settings;  // the known settings of the `server` block, as JSON
   std::vector<model::Node> nodes;
-  std::vector<JobRef> jobs;               // the current version of each job that is not dead
+  std::vector<JobRef> jobs;               // the current version of each job that is not dead, or is awaited
   std::vector<JobRef> versions;           // all versions of `jobs`
   std::vector<model::Allocation> allocs;  // includes dead jobs, whose allocations provide task timings
   std::vector<model::Deployment> deployments;
@@ -58,7 +58,10 @@ struct Capture {
   std::optional<std::set<std::pair<std::string, std::string>>> variable_paths;
   bool lacks_check_results = false;
   bool knows_heartbeats = true;
-  std::size_t waiting_jobs = 0;  // their gates are among the settings
+  std::size_t waiting_jobs = 0;
+  std::vector<model::JobGate> gates{};  // of `jobs` and `finished_jobs`
+  /// The dead jobs that a dependency may name. take_awaited_jobs() moves those that the copy needs to `jobs`.
+  std::vector<JobRef> finished_jobs{};
 };
 
 /// Reads all namespaces, using only GET requests. Returns an error message on failure.

@@ -19,6 +19,7 @@
 #include "simulator/tools/rehearse/rehearsal.hpp"
 #include "simulator/tools/rehearse/remedies.hpp"
 #include "simulator/tools/rehearse/request.hpp"
+#include "simulator/tools/rehearse/waiting_jobs.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -136,7 +137,6 @@ std::expected<Plot, std::string> plot_of(Call& call, const Request& request, Job
     if (!job) return job;
     if (is_kept) job_files.emplace(file, *job);
     if (!fails) capture.notes.assumptions.push_back(fmt::format("The tasks of {} start and pass their checks.", file));
-    if ((*job)->dependencies) capture.notes.assumptions.push_back(fmt::format("The dependencies of {} are met.", file));
     const JobRef submitted = as_submitted_to_nomad(*job, capture);
     return replica.stand_ins.of(std::make_shared<const model::Job>(*submitted), fails);
   };
@@ -154,6 +154,12 @@ std::expected<Plot, std::string> plot_of(Call& call, const Request& request, Job
   if (std::string wrong = add_faults(*plot, request, replica.members, capture.notes); !wrong.empty())
     return std::unexpected(std::move(wrong));
   return plot;
+}
+
+std::vector<JobRef> submitted_in(const Plot& plot) {
+  std::vector<JobRef> out;
+  std::ranges::transform(plot.registrations, std::back_inserter(out), &Registration::job);
+  return out;
 }
 
 std::expected<Baseline, std::string> baseline_in_file(Call& call, const std::string& file) {
@@ -241,14 +247,19 @@ std::expected<Answer, std::string> answer_to(Call& call, const Request& request)
     return std::unexpected(fmt::format("-baseline: {} is a survey of the region {}, but the cluster's region is {}",
                                        request.baseline_file, baseline->region, capture->region));
   JobFiles job_files;
-  const auto make_plot = [&](Capture& cluster, Replica& copy) {
-    auto plot = plot_of(call, request, job_files, cluster, copy);
+  const auto make_plot = [&](Capture& cluster, Replica& into) {
+    auto plot = plot_of(call, request, job_files, cluster, into);
     if (plot) plot->added = added;
     return plot;
   };
-  Replica replica(*capture, request.rack_key, !request.scenario_file.empty());
-  const auto plot = make_plot(*capture, replica);
-  if (!plot) return std::unexpected(plot.error());
+  std::optional<Replica> copy;
+  std::expected<Plot, std::string> plot;
+  // Only the plot tells which finished jobs its job files depend on.
+  do {
+    plot = make_plot(*capture, copy.emplace(*capture, request.rack_key, !request.scenario_file.empty()));
+    if (!plot) return std::unexpected(plot.error());
+  } while (take_awaited_jobs(*capture, submitted_in(*plot)));
+  const Replica& replica = *copy;
   Answer answer{capture->region,     capture->servers.size(), replica.cluster.clients.size() - added.size(),
                 replica.live_allocs, plot->scenario.until,    request.seeds};
   answer.outcome.runs = 0;

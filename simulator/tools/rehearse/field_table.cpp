@@ -10,9 +10,14 @@ constexpr FieldRow rows_of_fields[] = {
      .copied = "region namespace_ id parent_id name type priority all_at_once datacenters node_pool constraints "
                "affinities spreads task_groups update periodic parameterized_job dispatched stop status "
                "status_description stable version submit_time create_index modify_index job_modify_index version_tag "
-               "redeploy_version",
-     .harmless = "dispatch_idempotency_token payload meta consul_token consul_namespace vault_token vault_namespace "
-                 "nomad_token_id ui dependencies admission"},
+               "redeploy_version dependencies admission",
+     .replaced = "meta",
+     .harmless = "dispatch_idempotency_token payload consul_token consul_namespace vault_token vault_namespace "
+                 "nomad_token_id ui"},
+    {.type = "JobDependencies", .copied = "timeout jobs"},
+    {.type = "JobDependency", .copied = "name status match"},
+    {.type = "JobAdmission", .copied = "unmet is_update met_by skipped_versions"},
+    {.type = "DependencyRun", .copied = "job_id version end_time"},
     {.type = "JobVersionTag", .copied = "name description tagged_time kept"},
     {.type = "PeriodicConfig", .copied = "enabled spec specs spec_type prohibit_overlap time_zone max_concurrent"},
     {.type = "ParameterizedJobConfig", .copied = "payload meta_required meta_optional max_concurrent"},
@@ -27,8 +32,8 @@ constexpr FieldRow rows_of_fields[] = {
      .copied = "name count update migrate constraints scaling restart_policy tasks ephemeral_disk reschedule_policy "
                "affinities spreads networks shutdown_delay stop_after_client_disconnect max_client_disconnect "
                "disconnect max_run_duration prevent_reschedule_on_lost",
-     .replaced = "services volumes",
-     .harmless = "meta consul"},
+     .replaced = "services volumes meta",
+     .harmless = "consul"},
     {.type = "MigrateStrategy",
      .copied = "max_parallel health_check min_healthy_time healthy_deadline start_before_stop"},
     {.type = "ScalingPolicy",
@@ -49,8 +54,8 @@ constexpr FieldRow rows_of_fields[] = {
     {.type = "Task",
      .copied = "name constraints affinities resources restart_policy lifecycle kill_timeout log_config leader "
                "shutdown_delay",
-     .replaced = "driver config env services templates",
-     .harmless = "user vault dispatch_payload meta artifacts volume_mounts scaling_policies kill_signal kind identity "
+     .replaced = "driver config env services templates meta",
+     .harmless = "user vault dispatch_payload artifacts volume_mounts scaling_policies kill_signal kind identity "
                  "identities consul secrets actions"},
     {.type = "TaskLifecycle", .copied = "hook sidecar"},
     {.type = "LogConfig", .copied = "max_files max_file_size_mb disabled"},
@@ -157,6 +162,7 @@ constexpr DoubtfulField rows_of_doubts[] = {
 };
 
 constexpr ExtraKeys rows_of_extra_keys[] = {
+    {"Job", "Wait"},
     {"Node", "Drain"},
     {"Namespace", "VaultConfiguration ConsulConfiguration"},
 };

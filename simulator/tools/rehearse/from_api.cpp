@@ -16,6 +16,7 @@
 #include "simulator/tools/rehearse/fields.hpp"
 #include "simulator/tools/rehearse/machines.hpp"
 #include "simulator/tools/rehearse/outcome.hpp"
+#include "simulator/tools/rehearse/replica.hpp"
 #include "simulator/tools/rehearse/server_settings.hpp"
 #include "simulator/tools/rehearse/waiting_jobs.hpp"
 
@@ -51,6 +52,7 @@ class ApiReader {
     locate_servers(out_);
     read_server_settings();
     read_jobs();
+    take_awaited_jobs(out_);
     read_evals();
     read_settings();
     read_volumes();
@@ -213,10 +215,24 @@ class ApiReader {
     take_server_settings(out_, server);
   }
 
+  // Returns the newest update that has not started, or null.
+  JobRef read_versions(const JobRef& job, const std::string& path) {
+    const Json versions = get(path + "/versions", {{"namespace", job->namespace_}}, "read-job", If::still_there);
+    JobRef update;
+    for (const Json& version : cli::items(versions, "Versions")) {
+      out_.versions.push_back(job_of(version));
+      if (update == nullptr && out_.versions.back()->is_unapplied_update()) update = out_.versions.back();
+    }
+    return update;
+  }
+
   // Older servers and HashiCorp's answer that there is no such job.
-  void read_gate(const JobRef& job, const std::string& path) {
-    if (!out_.hashicorp_version.empty() || (job->status == model::JobStatus::running && !job->dependencies)) return;
-    const Json found = get(path + "/gate", {{"namespace", job->namespace_}}, "read-job", If::still_there);
+  Json gate_at(const JobRef& job, const std::string& path) {
+    if (!out_.hashicorp_version.empty()) return nullptr;
+    return get(path + "/gate", {{"namespace", job->namespace_}}, "read-job", If::still_there);
+  }
+
+  void read_gate(const JobRef& job, const Json& found, const JobRef& update) {
     if (!cli::has(found, "Stage")) return;
     boost::json::object known;
     for (const char* const key : {"Stage", "EvalID", "Since"}) known[key] = cli::at(found, key);
@@ -224,29 +240,49 @@ class ApiReader {
     gate.namespace_ = job->namespace_;
     gate.job_id = job->id;
     gate.stage_since = gate.since;
-    gate.create_index = gate.modify_index = job->job_modify_index;
-    if (cli::truth(found, "IsUpdate")) gate.update = job;
+    gate.skipped = cli::truth(found, "Skipped");
+    if (cli::truth(found, "IsUpdate")) {
+      // Servers of release 0.5 do not show the update.
+      if (update == nullptr && gate.waits())
+        out_.notes.doubts.push_back(fmt::format("The waiting update of {} cannot be read, and may start.", job->id));
+      if (update == nullptr) return;
+      gate.update = update;
+    }
+    gate.create_index = gate.modify_index = (gate.update != nullptr ? gate.update : job)->job_modify_index;
     take_gate(out_, std::move(gate), [&] { return cli::text(found, "Description"); });
+  }
+
+  // A dependency names a job without a parent, or a launch. Older launches than the last have had their effect.
+  std::set<const Json*> finished_jobs_in(const Json& list) const {
+    std::map<std::pair<std::string, std::string>, const Json*> last;
+    for (const Json& stub : cli::items(list)) {
+      const std::string id = cli::text(stub, "ID");
+      const std::string parent = cli::text(stub, "ParentID");
+      if (cli::text(stub, "Status") != "dead" || !out_.hashicorp_version.empty()) continue;
+      if (parent.empty() ? is_batch(cli::text(stub, "Type")) : id.starts_with(parent + "/periodic-"))
+        last[{cli::text(stub, "Namespace"), parent.empty() ? id : parent + '/'}] = &stub;
+    }
+    std::set<const Json*> out;  // only for lookups
+    for (const auto& [name, stub] : last) out.insert(stub);
+    return out;
   }
 
   void read_jobs() {
     const Json list = get("/v1/jobs", all_, "list-jobs and read-job");
+    const std::set<const Json*> finished = finished_jobs_in(list);
     for (const Json& stub : cli::items(list)) {
-      if (cli::text(stub, "Status") == "dead") continue;
+      const bool is_dead = cli::text(stub, "Status") == "dead";
+      if (is_dead && !finished.contains(&stub)) continue;
       const std::string path = "/v1/job/" + cli::url_escaped(cli::text(stub, "ID"));
       const cli::Query in{{"namespace", cli::text(stub, "Namespace")}};
-      const Json job = get(path, in, "read-job", If::still_there);
-      if (job.is_null()) continue;
-      out_.jobs.push_back(job_of(job));
-      read_gate(out_.jobs.back(), path);
-      if (cli::truth(cli::at(stub, {"JobSummary", "Held"})))
-        out_.held_jobs.emplace(out_.jobs.back()->namespace_, out_.jobs.back()->id);
-      if (out_.jobs.back()->version == 0) {
-        out_.versions.push_back(out_.jobs.back());
-        continue;
-      }
-      const Json versions = get(path + "/versions", in, "read-job", If::still_there);
-      for (const Json& version : cli::items(versions, "Versions")) out_.versions.push_back(job_of(version));
+      const Json found = get(path, in, "read-job", If::still_there);
+      if (found.is_null()) continue;
+      const JobRef job = (is_dead ? out_.finished_jobs : out_.jobs).emplace_back(job_of(found));
+      if (cli::truth(cli::at(stub, {"JobSummary", "Held"}))) out_.held_jobs.emplace(job->namespace_, job->id);
+      const Json gate = gate_at(job, path);
+      const bool has_versions = job->version > 0 || cli::truth(gate, "IsUpdate");
+      if (!is_dead && !has_versions) out_.versions.push_back(job);
+      read_gate(job, gate, !is_dead && has_versions ? read_versions(job, path) : nullptr);
     }
     const Json deployments = get("/v1/deployments", all_, "read-job");
     for (const Json& deployment : cli::items(deployments))

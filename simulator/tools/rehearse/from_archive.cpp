@@ -31,12 +31,14 @@ void take_record(Capture& out, const core::state::State& state, const core::stat
     out.nodes.push_back(*node->node);
   } else if (const auto* const job = core::base::get_if<JobRecord>(&record)) {
     out.region = job->job->region;
-    if (job->job->status == model::JobStatus::dead) return;
-    out.jobs.push_back(job->job);
+    const bool is_dead = job->job->status == model::JobStatus::dead;
+    if (is_dead && job->job->dispatched) return;
+    (is_dead ? out.finished_jobs : out.jobs).push_back(job->job);
     if (const auto gate = gate_of(state, *job->job))
       take_gate(out, *gate,
                 [&] { return core::server::gate_status(state, *gate, std::max(out.taken, gate->since)).description; });
-    state.job_versions(job->job->namespace_, job->job->id, [&](const JobRef& version) {
+    if (is_dead) return;
+    state.submitted_versions(job->job->namespace_, job->job->id, [&](const JobRef& version) {
       out.versions.push_back(version);
       return true;
     });
@@ -78,6 +80,7 @@ Capture capture_of_state(const core::state::State& state, const core::server::Ar
     take_record(out, state, record);
     return true;
   });
+  take_awaited_jobs(out);
   take_servers(out, voters);
   out.knows_heartbeats = false;
   out.notes.assumptions.emplace_back(

@@ -21,6 +21,7 @@
 #include "simulator/tools/rehearse/chance_doubts.hpp"
 #include "simulator/tools/rehearse/doubt_list.hpp"
 #include "simulator/tools/rehearse/group_doubts.hpp"
+#include "simulator/tools/rehearse/waiting_jobs.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -386,6 +387,7 @@ Outcome Rehearsal::play(const std::vector<Entry>& more) {
   out.rollouts = std::move(rollouts);
   for (std::size_t i = 0; i < out.rollouts.size(); ++i) {
     describe_rollout(out.rollouts[i], *plot_.registrations[i].job, observer_->state(), first_index);
+    describe_wait(out.rollouts[i], *plot_.registrations[i].job, observer_->state());
     doubt_external_configs(replica_, plot_.registrations[i].job, out);
     judge_without_deployment(out.rollouts[i], *plot_.registrations[i].job, out.groups);
   }
@@ -398,6 +400,7 @@ Outcome Rehearsal::play(const std::vector<Entry>& more) {
   add_new(out.assumptions, task_script_.assumptions());
   add_doubts(out);
   doubt_early_end(out);
+  add_new(out.doubts, doubts_of_waits(before, observer_->state()));
   judge_what_has_ended(out);
   std::vector<std::string> unmet = expectations.missing();
   if (expectations.fallen()) unmet.insert(unmet.begin(), *expectations.fallen());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -156,6 +157,7 @@ void add_members(Replica& out, const Capture& capture, const std::string& rack_k
 // Returns a simplified copy of `alloc`. Active allocations lose their task states, because the simulated client starts
 // their tasks again. Terminal and unknown allocations keep theirs, because rescheduling needs the times.
 model::Allocation stand_in_alloc(model::Allocation alloc) {
+  const bool keeps_result = alloc.job->runs_to_completion();
   alloc.job = nullptr;
   alloc.metrics = nullptr;
   alloc.services.clear();
@@ -166,7 +168,12 @@ model::Allocation stand_in_alloc(model::Allocation alloc) {
   if (alloc.server_terminal() && !alloc.client_terminal() && !is_unknown)
     alloc.client_status = model::ClientStatus::complete;
   if (!alloc.client_terminal() && !is_unknown) alloc.task_states.clear();
-  for (auto& [name, task] : alloc.task_states) task.events.clear();
+  // A task that was killed has not finished its work, which decides the result of a run.
+  for (auto& [name, task] : alloc.task_states) {
+    const bool was_killed = std::ranges::count(std::as_const(task.events), "Killing", &model::TaskEvent::type) > 0;
+    task.events.clear();
+    if (was_killed && keeps_result) task.events.write().emplace_back().type = "Killing";
+  }
   return alloc;
 }
 
@@ -204,6 +211,8 @@ void note_jobs(Replica& out, const Capture& capture) {
       for (const std::string& field : unknown->second)
         out.stand_ins.add_ignored_feature({job->namespace_, job->id, group.name}, "the unknown field " + field);
   }
+  for (const model::JobGate& gate : capture.gates)
+    if (gate.waits() && gate.update != nullptr) out.stand_ins.note(*gate.update);
   std::set<std::pair<JobRef, std::string>> with_data;  // likewise
   for (const model::Allocation& alloc : capture.allocs) {
     if (alloc.terminal()) continue;
@@ -257,10 +266,20 @@ Summaries add_jobs(Replica& out, const Capture& capture) {
   for (const JobRef& job : capture.jobs)
     if (const auto parent = summaries.find(state::job_key(job->namespace_, job->parent_id)); parent != summaries.end())
       ++(job->status == model::JobStatus::pending ? parent->second.children->pending
+         : job->status == model::JobStatus::dead  ? parent->second.children->dead
                                                   : parent->second.children->running);
   for (const JobRef& version : capture.versions)
     out.rows.emplace_back(state::JobVersionRecord{out.stand_ins.copy_of(version)});
   return summaries;
+}
+
+void add_gates(Replica& out, const Capture& capture, const Summaries& summaries) {
+  for (model::JobGate gate : capture.gates) {
+    if (!summaries.contains(state::job_key(gate.namespace_, gate.job_id))) continue;
+    if (gate.update != nullptr) gate.update = out.stand_ins.copy_of(gate.update);
+    out.index = std::max(out.index, gate.modify_index);
+    out.rows.emplace_back(state::JobGateRecord{std::make_shared<const model::JobGate>(std::move(gate))});
+  }
 }
 
 void add_allocs(Replica& out, const Capture& capture, Summaries& summaries) {
@@ -327,6 +346,7 @@ Replica::Replica(const Capture& capture, const std::string& rack_key, bool reads
   add_members(*this, capture, rack_key);
   add_failing_checks(*this, capture);
   Summaries summaries = add_jobs(*this, capture);
+  add_gates(*this, capture, summaries);
   add_allocs(*this, capture, summaries);
   add_open_work(*this, capture, summaries);
   unsettled = unsettled_groups(capture, *this);

@@ -7,6 +7,7 @@
 #include <iterator>
 
 #include "core/client/node/node.hpp"
+#include "core/describe/hash.hpp"
 #include "core/jobspec/canonicalize.hpp"
 #include "core/jobspec/traits.hpp"
 #include "core/scheduler/job_diff.hpp"
@@ -26,9 +27,16 @@ model::Constraint node_has(std::string_view kind, std::string_view name) {
   return {fmt::format("{}{}.{}}}", marker_prefix, kind, name), "1", "="};
 }
 
+// Dependencies and queues only compare the values, which may be secret.
+void replace_values(std::map<std::string, std::string>& meta) {
+  for (auto& [key, value] : meta)
+    if (!value.empty()) value = fmt::format("{:x}", core::describe::hash_of(value));
+}
+
 void replace_program(model::Task& task, std::size_t revision, bool fails) {
   task.constraints.push_back(node_has("driver", task.driver));
   task.driver = "raw_exec";
+  replace_values(task.meta);
   task.config = boost::json::object{{"command", "/bin/true"}};
   task.env = {{"REHEARSAL_REVISION", std::to_string(revision)}};
   if (fails && !task.lifecycle) task.env[failing_variable] = "1";
@@ -163,7 +171,9 @@ JobRef JobStandIns::copy_of(const JobRef& real, bool fails) {
   if (made != nullptr) return made;
   model::Job job = *real;
   drop_fields(job);
+  replace_values(job.meta);
   for (model::TaskGroup& group : job.task_groups) {
+    replace_values(group.meta);
     const model::TaskGroup& real_group = *real->find_group(group.name);
     const std::size_t revision = revision_of(real, group);
     for (model::Task& task : group.tasks) {
