@@ -128,6 +128,8 @@ void ActivityFeed::merge_history(std::vector<Entry>& entries) const {
     Entry& entry = same != entries.end() ? *same : entries.emplace_back(Entry{.time = change->time});
     entry.text = std::move(text);
     entry.change = change;
+    // An update that has waited has the index at which it started, but the time of its submission.
+    if (change->kind == model::HistoryKind::dependencies_met) entry.time = change->time;
   }
 }
 

@@ -128,6 +128,8 @@ class WaitingVersionTest(ReleaseCase):
         shown = self.says(0, "job", "history", "-version", "1", "web")
         self.assertRegex(shown, "Tag Name += two")
         self.assertNotRegex(shown, "Author += cluster")
+        times = {one["Text"]: one["Time"] for one in self.dev.read("/v1/overview")["Activity"] if one.get("JobID") == "web"}
+        self.assertGreater(times["The dependencies of version 1 were met"], self.dev.read("/v1/job/migrate")["SubmitTime"])
 
     def test_it_moves_the_index_that_is_checked(self):
         index = self.index(2)
