@@ -60,6 +60,9 @@ class Diagnosis {
     if (job_.is_per_node()) out_.desired = out_.running + out_.starting + out_.failing + out_.complete + out_.unplaced;
     out_.health = verdict();
     out_.label = label();
+    if (out_.label == "failed" && !job_.parent_id.empty())
+      for (Problem& problem : out_.problems)
+        if (problem.facts.advice.empty()) problem.facts.advice = retry_advice(job_);
     return std::move(out_);
   }
 

@@ -30,10 +30,10 @@ WallTime last_placement(const Call& call, const model::Job& job) {
 }
 
 Problem failed_wait(const Call& call, const model::Job& job, const model::JobGate& gate) {
-  Problem out = job_problem(
-      job, "dependency-failed", "Dependency failed",
-      server::gate_status(call.state(), gate, call.now.wall).description + ". Submit the job again to retry.",
-      gate.stage_since.unix_ns);
+  Problem out = job_problem(job, "dependency-failed", "Dependency failed",
+                            server::gate_status(call.state(), gate, call.now.wall).description +
+                                (job.parent_id.empty() ? ". Submit the job again to retry." : "."),
+                            gate.stage_since.unix_ns);
   out.is_critical = gate.blocks();
   return out;
 }

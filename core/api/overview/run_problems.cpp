@@ -53,7 +53,11 @@ std::optional<Problem> cut_off_problem(const model::Job& job, const model::Alloc
               fmt::format("The drain of node \"{}\" stopped group \"{}\" before it finished, and it is not repeated.",
                           alloc.node_name, alloc.task_group),
               alloc.modify_time,
-              {.advice = fmt::format("To run it again, use \"nomad job retry {}\".", job.id)}});
+              {.advice = retry_advice(job)}});
+}
+
+std::string retry_advice(const model::Job& job) {
+  return fmt::format("To run it again, use \"nomad job retry {}\".", job.id);
 }
 
 // The schedule shows the skip even in a cluster that records no runs yet.

@@ -17,6 +17,7 @@ std::optional<Problem> timeout_problem(const model::Allocation& alloc);
 bool may_be_cut_off(const Call& call, const model::Job& job);
 /// For a stopped allocation: returns a problem if a drain ended it before its work was done.
 std::optional<Problem> cut_off_problem(const model::Job& job, const model::Allocation& alloc);
+std::string retry_advice(const model::Job& job);
 /// Returns the first launch of a periodic job that was due after this child's, if that time has passed.
 std::optional<WallTime> launch_due_after(const Call& call, const model::Job& parent, const model::Job& child);
 inline constexpr const char* hanging_run_advice =
