@@ -116,6 +116,22 @@ TEST_F(Lines, NoSlotIsReturnedWhileAServerLacksTheLevel) {
   EXPECT_EQ(settle(), "p/giant to limit; p/a to open");
 }
 
+TEST_F(Lines, AFailedChildKeepsItsSlotWhileAnotherOfItsTasksRuns) {
+  submit_parent(1);
+  submit_child("first");
+  submit_child("second");
+  step();
+  place("p/first");
+  model::Allocation alloc = *world.live("p/first").at(0);
+  alloc.client_status = model::ClientStatus::failed;
+  alloc.task_states["server"] = {.state = model::TaskRunState::dead, .failed = true};
+  alloc.task_states["cleanup"] = {.state = model::TaskRunState::running};
+  bench.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
+  EXPECT_EQ(settle(), "");
+  bench.apply(state::UpdateNodeStatus{"n0", model::NodeStatus::down, std::nullopt, {}, world.now});
+  EXPECT_EQ(settle(), "p/second to open");
+}
+
 TEST_F(Lines, ANewLeaderCountsAPurgedChildUntilItsTasksHaveStopped) {
   submit_parent(1);
   submit_child("first");

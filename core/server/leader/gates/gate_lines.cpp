@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/model/serving.hpp"
 #include "core/server/leader/gates/batch_queue.hpp"
 #include "core/server/leader/gates/pass_over.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
@@ -23,6 +24,24 @@ std::pair<std::string, std::string> namespace_and_id(const std::string& job_key)
   return {job_key.substr(0, end), job_key.substr(end + 1)};
 }
 
+// An allocation is `failed` as soon as one task has failed, while others are still being killed or have yet to run.
+bool runs_tasks(const state::State& state, const model::Allocation& alloc) {
+  if (alloc.client_status != model::ClientStatus::failed) return !alloc.client_terminal();
+  const auto is_dead = [](const auto& task) { return task.second.state == model::TaskRunState::dead; };
+  return !std::ranges::all_of(alloc.task_states, is_dead) && model::is_reachable(state.node(alloc.node_id).get());
+}
+
+// Returns an allocation of the job whose tasks have not all stopped, or null.
+state::Ref<model::Allocation> active_alloc(const state::State& state, const std::string& key) {
+  const auto [namespace_, id] = namespace_and_id(key);
+  state::Ref<model::Allocation> found;
+  state.allocs_of_job(namespace_, id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (runs_tasks(state, *alloc)) found = alloc;
+    return found == nullptr;
+  });
+  return found;
+}
+
 bool is_stalled(const state::State& state, const model::Job& job) {
   const auto summary = state.job_summary(job.namespace_, job.id);
   const auto is_queued = [](const auto& group) { return group.second.queued > 0; };
@@ -37,8 +56,7 @@ bool has_slot(const state::State& state, const std::string& key, const model::Jo
   const auto gate = state.row<state::JobGates>(key);
   const bool has_passed = gate == nullptr || !gate->blocks() || gate->stage == model::GateStage::queue;
   if (job != nullptr && has_passed && !job->stop && job->status != model::JobStatus::dead) return true;
-  const auto [namespace_, id] = namespace_and_id(key);
-  return holds_resources(state, namespace_, id);
+  return active_alloc(state, key) != nullptr;
 }
 
 void GateLines::read_all(const state::State& state, VisitLine visit) {
@@ -69,6 +87,9 @@ void GateLines::read_again(const state::State& state, const state::Touched& row,
     judge_awaited(state, key, visit);
     judge_awaited(state, launcher_key(key), visit);
   };
+  // A node that is lost cannot report that the last tasks of a failed allocation have stopped.
+  if (row.table == state::Table::nodes)
+    for (const std::string& key : std::exchange(ending_, {})) count_slot(state, key, visit);
   if (row.table == state::Table::node_pools) {
     const std::string line = static_cast<char>(of_pool) + row.key;
     if (!queues_.contains(line)) return;
@@ -171,12 +192,9 @@ void GateLines::count_slots(const state::State& state, const model::Job& child, 
 void GateLines::note_if_purged(const state::State& state, const std::string& key) {
   purged_.erase(key);
   if (state.row<state::JobSummaries>(key) != nullptr) return;
-  const auto [namespace_, id] = namespace_and_id(key);
-  state.allocs_of_job(namespace_, id, [&](const state::Ref<model::Allocation>& alloc) {
-    if (alloc->client_terminal() || alloc->job == nullptr) return true;
-    if (!alloc->job->parent_id.empty()) purged_.emplace(key, line_of_parent(*alloc->job));
-    return false;
-  });
+  const auto alloc = active_alloc(state, key);
+  if (alloc != nullptr && alloc->job != nullptr && !alloc->job->parent_id.empty())
+    purged_.emplace(key, line_of_parent(*alloc->job));
 }
 
 void GateLines::count_slot(const state::State& state, const std::string& key, VisitLine visit) {
@@ -187,6 +205,10 @@ void GateLines::count_slot(const state::State& state, const std::string& key, Vi
   const auto slots = slots_.find(had_slot ? held->second : job != nullptr ? line_of_parent(*job) : purged_.at(key));
   if (slots == slots_.end()) return;
   const bool has = has_slot(state, key, job.get());
+  if (has && (job == nullptr || job->status == model::JobStatus::dead || state::is_gated(state, *job)))
+    ending_.insert(key);
+  else
+    ending_.erase(key);
   std::set<std::string>& stalled = slots->second.stalled;
   if (has && job != nullptr && is_stalled(state, *job) ? stalled.insert(key).second : stalled.erase(key) > 0)
     visit(slots->first);

@@ -84,8 +84,9 @@ class GateLines {
   std::map<std::string, Slots> slots_;                           // by line, while a child waits or runs
   std::map<std::string, std::string> slot_holders_;              // a child's key to its parent's line
   std::map<std::string, std::string> purged_;  // the same for purged children whose tasks have not stopped
-  std::uint64_t arrivals_ = 0;                 // counts the additions to all lines
-  std::map<std::string, Queue> queues_;        // by line, while the pool has a queue
+  std::set<std::string> ending_;         // the keys of children that have a slot only until their tasks have stopped
+  std::uint64_t arrivals_ = 0;           // counts the additions to all lines
+  std::map<std::string, Queue> queues_;  // by line, while the pool has a queue
 };
 
 }  // namespace core::server
