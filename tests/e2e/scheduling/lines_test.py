@@ -91,6 +91,11 @@ class LinesTest(support.TestCase):
         self.assertIn('behind the run "backup/periodic-', self.problem("run-overdue")["Cause"])
         self.assertEqual(len(self.problems()), 2)
 
+    def test_a_wait_for_a_service_without_instances_is_a_problem(self):
+        self.run_job(self.dev, "db", more=NIGHT, count=0)
+        self.run_job(self.dev, "web", more='dependency {\n timeout = "0s"\n job {\n name = "db"\n status = "jobRunning"\n}\n}')
+        self.assertIn('job "db", which is scaled to zero', self.problem("dependency-missing")["Cause"])
+
     def test_a_handler_that_is_not_needed_is_no_problem(self):
         self.batch("work", script="true")
         self.batch("tidy", f'{NIGHT}\ndependency {{\n job {{\n name = "work"\n status = "jobFailed"\n}}\n}}')

@@ -120,6 +120,8 @@ DependencyState of_job(const state::State& state, const WantedRun& wanted, const
       return after_end(wanted, *run, version);
   if (wanted.status != "jobRunning") return {open, "has not finished"};
   if (target.stop) return {impossible, "is stopped"};
+  if (std::ranges::all_of(target.task_groups, [](const model::TaskGroup& group) { return group.count == 0; }))
+    return {open, "is scaled to zero", {}, true};
   return is_fully_serving(state, target) ? DependencyState{met, "is serving", {target.id, version}}
                                          : DependencyState{open, "is not serving"};
 }
