@@ -20,6 +20,7 @@
 #include "simulator/drive/generated/placement_blocks.hpp"
 #include "simulator/drive/generated/storage.hpp"
 #include "simulator/drive/generated/tight_fits.hpp"
+#include "simulator/drive/generated/waiting.hpp"
 
 namespace simulator::generated {
 namespace {
@@ -405,6 +406,7 @@ Step draw_step(Dice& dice, const Mix& mix, const core::state::State& state, Desk
   if (Drawn step = mix.has("crowding") ? crowd(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("tight_fits") ? disturb_tight_fit(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("gates") ? line_up(scene) : std::nullopt) return std::move(*step);
+  if (Drawn step = mix.has("waiting") ? keep_waiting(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("moves") ? move_cluster(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("corrections") ? correct(scene) : std::nullopt) return std::move(*step);
   const auto is_allowed = [&](const StepKind& kind) {

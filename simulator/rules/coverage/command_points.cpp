@@ -59,11 +59,19 @@ void CommandPoints::on(const state::ChangeGates& command, const state::State& st
   using core::model::GateStage;
   for (const state::GateChange& change : command.changes) {
     const auto job = state.job(change.namespace_, change.job_id);
-    if (job == nullptr || !change.eval) continue;
+    if (change.returns_slot) coverage_.reached("a child gave its slot back");
+    if (change.skipped) coverage_.reached("a handler was not needed");
+    if (job == nullptr || !change.eval || change.skipped || change.returns_slot) continue;
     if (change.stage == GateStage::failed) {
       coverage_.reached("a dependency failed");
       continue;
     }
+    if (job->is_service() && job->version > 0 && !change.met_by.empty())
+      coverage_.reached("a later version of a service was admitted");
+    if (job->dependencies && !job->dependencies->jobs.empty() && !job->dependencies->jobs.front().match.empty())
+      coverage_.reached("a run with matching metadata met a dependency");
+    if (!change.met_by.empty() && change.met_by.front().job_id.contains("/periodic-"))
+      coverage_.reached("a launch met the dependency of another");
     if (change.stage == GateStage::placing) coverage_.reached("a queue released a job");
     if (job->dependencies) coverage_.reached("a dependency was met");
     if (job->parameterized_job && job->parameterized_job->max_concurrent > 0)

@@ -113,7 +113,7 @@ class Garbage final : public Promise {
       const auto gate = gate_in(moment.state, *group.job);
       if (depends_on_it(group.job) || (gate != nullptr && gate->waits() && depends_on_it(gate->update))) return false;
     }
-    moment.state.job_versions(job.namespace_, job.id, [&](const Ref<model::Job>& version) {
+    moment.state.submitted_versions(job.namespace_, job.id, [&](const Ref<model::Job>& version) {
       return is_all_old = is_all_old && !version->version_tag;
     });
     moment.state.allocs_of_job(job.namespace_, job.id, [&](const Alloc& alloc) {

@@ -1,10 +1,14 @@
 // EARLY, LIMIT and ADMITTED: jobs wait for their dependencies, for a slot of their parent and in their pool's queue,
-// and no longer than they must (docs/jobs/waiting.md).
+// and no longer than they must. A job that fits no node holds up none that fits (docs/jobs/waiting.md).
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
+#include "simulator/rules/jobs/dependencies.hpp"
+#include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
+#include "simulator/rules/jobs/room.hpp"
 
 namespace simulator::promises {
 namespace {
@@ -45,58 +49,60 @@ std::vector<Passage> passages_of(const Change& change) {
     if (before == nullptr && !after->stop && !after->is_periodic() && !after->is_parameterized()) add({nullptr, after});
   if (change.after.table_index(core::state::Table::job_gates) != change.after.index()) return out;
   for (const WaitingJob& one : waiting_jobs(change.before)) {
-    // Stopping or replacing a waiting job cancels its evaluation.
+    // Stopping or replacing a waiting job cancels its evaluation, and so does skipping it.
     const auto eval = change.after.eval(one.gate->eval_id);
-    if (one.gate->waits() && eval != nullptr && eval->status != model::EvalStatus::canceled) add(one);
+    const auto later = gate_in(change.after, *one.job);
+    const bool is_skipped = later != nullptr && later->skipped;
+    if (one.gate->waits() && eval != nullptr && (is_skipped || eval->status != model::EvalStatus::canceled)) add(one);
   }
   return out;
 }
 
-Allocs allocs_of_whole_job(const State& state, const model::Job& job) {
-  Allocs out;
-  state.allocs_of_job(job.namespace_, job.id, [&](const Alloc& alloc) {
-    out.push_back(alloc);
+bool any_dependency(const State& state, const model::Job& job, bool (*is)(const AllowedVerdicts&)) {
+  return job.dependencies && std::ranges::any_of(job.dependencies->jobs, [&](const model::JobDependency& one) {
+           return is(verdicts_on(state, job, one));
+         });
+}
+
+// Returns whether each group fits a ready node that runs nothing else. False means that a group without allocations
+// fits no node at all, and nullopt that neither is certain.
+std::optional<bool> fits_empty_node(const State& state, const model::Job& job) {
+  std::optional<bool> out = true;
+  for (const model::TaskGroup& group : job.task_groups) {
+    if (group.count == 0) continue;
+    bool fits = false;
+    bool may_fit = !group_in(state, job, group.name).allocs.empty();
+    state.nodes("", [&](const Ref<model::Node>& node) {
+      fits = has_room(Outlook{state, {}, Outlook{state}.of_node(node->id)}, job, group, *node);
+      may_fit = may_fit || (may_run_on(job, group, *node) != false &&
+                            needs_of(group, *node).is_within(promises::capacity_of(*node)));
+      return !fits;
+    });
+    if (!fits && !may_fit) return false;
+    if (!fits) out.reset();
+  }
+  return out;
+}
+
+// An allocation is `failed` as soon as one task fails, while the others may still run.
+bool has_tasks(const State& state, const model::Allocation& alloc) {
+  if (alloc.client_status != model::ClientStatus::failed) return !alloc.client_terminal();
+  const auto node = state.node(alloc.node_id);
+  const auto is_alive = [](const auto& task) { return task.second.state != model::TaskRunState::dead; };
+  return node != nullptr && node->status != model::NodeStatus::down &&
+         node->status != model::NodeStatus::disconnected && std::ranges::any_of(alloc.task_states, is_alive);
+}
+
+// A purged child keeps its slot until its tasks have stopped.
+std::int64_t stopping_purged_children(const State& state, const model::Job& parent) {
+  std::set<std::string> ids;
+  state.allocs("", [&](const Alloc& alloc) {
+    if (has_tasks(state, *alloc) && alloc->namespace_ == parent.namespace_ && alloc->job->parent_id == parent.id &&
+        state.job(alloc->namespace_, alloc->job_id) == nullptr)
+      ids.insert(alloc->job_id);
     return true;
   });
-  return out;
-}
-
-// Returns nullopt where the manual's answer depends on more than plain successes, failures and counts.
-std::optional<bool> has_status(const State& state, const model::Job& waiter, const model::JobDependency& wanted) {
-  const auto job = state.job(waiter.namespace_, wanted.name);
-  if (job == nullptr || job->is_periodic() || job->is_parameterized()) return false;
-  if (wanted.status != "jobRunning" && !is_batch(*job)) return false;
-  if (const auto gate = gate_in(state, *job); gate != nullptr && gate->stage != GateStage::placing)
-    return !gate->waits() && wanted.status == "jobFailed";
-  const Allocs allocs = allocs_of_whole_job(state, *job);
-  if (wanted.status == "jobRunning") {
-    std::int64_t total = 0;
-    for (const model::TaskGroup& group : job->task_groups) {
-      const auto serving = std::ranges::count_if(allocs, [&](const Alloc& one) {
-        return one->task_group == group.name && has_version(*one, *job) && is_reported_serving(state, *one);
-      });
-      const std::int32_t count = std::min(group.count.value_or(1), is_per_node(*job) ? 1 : INT32_MAX);
-      if (serving < count) return false;
-      total += count;
-    }
-    return total > 0;
-  }
-  if (job->status != model::JobStatus::dead) return false;
-  for (const auto status : {model::ClientStatus::complete, model::ClientStatus::failed}) {
-    const auto ended_so = [&](const Alloc& one) {
-      return one->client_status == status && has_version(*one, *job) && !one->server_terminal() &&
-             !is_migrating(*one) && !spec_of(*one).max_run_duration;
-    };
-    if (!allocs.empty() && std::ranges::all_of(allocs, ended_so))
-      return (status == model::ClientStatus::complete) == (wanted.status == "jobComplete");
-  }
-  return std::nullopt;
-}
-
-bool are_met(const State& state, const model::Job& job, bool if_unknown) {
-  return !job.dependencies || std::ranges::all_of(job.dependencies->jobs, [&](const model::JobDependency& one) {
-    return has_status(state, job, one).value_or(if_unknown);
-  });
+  return std::ssize(ids);
 }
 
 // Returns nullopt if the parent is gone.
@@ -111,11 +117,12 @@ std::optional<std::int64_t> free_slots(const State& state, const model::Job& chi
     const auto gate = gate_in(state, *other);
     const bool is_admitted = gate == nullptr || gate->stage == GateStage::queue || !gate->blocks();
     if ((is_admitted && !other->stop && other->status != model::JobStatus::dead) ||
-        !std::ranges::all_of(allocs_of_whole_job(state, *other), &model::Allocation::client_terminal))
+        std::ranges::any_of(allocs_of_whole_job(state, *other),
+                            [&](const Alloc& one) { return has_tasks(state, *one); }))
       --left;
     return true;
   });
-  return left;
+  return left > 0 ? left - stopping_purged_children(state, *parent) : left;
 }
 
 bool are_siblings(const model::Job& a, const model::Job& b) {
@@ -151,7 +158,9 @@ class EarlyStarts final : public Promise {
         return fmt::format("{} is placed while its job may not start", after->name);
     for (const Passage& one : passages_of(change)) {
       if (one.job->dependencies && one.passes(GateStage::dependency) &&
-          judged(!change.was_right([&](const State& state) { return are_met(state, *one.job, true); })))
+          judged(!change.was_right([&](const State& state) {
+            return !any_dependency(state, *one.job, [](const AllowedVerdicts& may) { return !may.met; });
+          })))
         return fmt::format("job {} is admitted before its dependencies are met", one.job->id);
       if (one.passes(GateStage::queue) &&
           judged(!change.was_right([&](const State& state) { return has_turn(state, one); })))
@@ -168,7 +177,8 @@ class EarlyStarts final : public Promise {
     return std::ranges::none_of(waiting_jobs(state), [&](const WaitingJob& other) {
       if (queue_for(state, *other.job) != queue) return false;
       if (other.gate->stage == GateStage::placing)
-        return queue->constraint_timeout == Duration{} && has_unplaced_work(state, *other.job);
+        return queue->constraint_timeout == Duration{} && has_unplaced_work(state, *other.job) &&
+               fits_empty_node(state, *other.job) == true;
       return queue->fifo && other.gate->stage == GateStage::queue && other.gate->create_index < one.gate->create_index;
     });
   }
@@ -196,7 +206,8 @@ class ConcurrencyLimits final : public Promise {
       if (one.gate == nullptr || one.gate->stage != GateStage::limit) continue;
       for (const WaitingJob& other : waiting_jobs(change.after))
         if (other.gate->stage == GateStage::limit && are_siblings(*one.job, *other.job) &&
-            other.gate->create_index < one.gate->create_index && other.gate->modify_index <= one.gate->modify_index)
+            other.gate->create_index < one.gate->create_index && other.gate->modify_index <= one.gate->modify_index &&
+            !change.was_right([&](const State& state) { return fits_empty_node(state, *other.job) != true; }))
           return fmt::format("job {} gets a slot before the older job {}", one.job->id, other.job->id);
     }
     return std::nullopt;
@@ -210,10 +221,20 @@ class Admissions final : public Promise {
   Wrong changed(const Change& change) override {
     for (const Passage& one : passages_of(change)) {
       if (one.to != GateStage::failed) continue;
+      const auto may_end = [&](bool (*is)(const AllowedVerdicts&)) {
+        return change.was_right([&](const State& state) { return any_dependency(state, *one.job, is); });
+      };
+      const bool may_skip = may_end([](const AllowedVerdicts& may) { return may.not_needed; });
+      if (gate_in(change.after, *one.job)->skipped) {
+        if (judged(!may_skip)) return fmt::format("job {} is skipped although it may be needed", one.job->id);
+        continue;
+      }
       const Duration timeout = one.job->dependencies->timeout;
       if (timeout > Duration{} && may_be_over(change.now, one.gate->since, timeout)) continue;
-      if (judged(!change.was_right([&](const State& state) { return is_hopeless(state, *one.job, true); })))
-        return fmt::format("job {} fails although its dependencies can still be met", one.job->id);
+      if (excused("older servers", may_skip && terms_.has_older_servers)) continue;
+      if (judged(!may_end([](const AllowedVerdicts& may) { return may.impossible; })))
+        return fmt::format("job {} fails although {}", one.job->id,
+                           may_skip ? "it is only not needed" : "its dependencies can still be met");
     }
     return std::nullopt;
   }
@@ -226,18 +247,11 @@ class Admissions final : public Promise {
   }
 
  private:
-  static bool is_hopeless(const State& state, const model::Job& job, bool if_unknown) {
-    return std::ranges::any_of(job.dependencies->jobs, [&](const model::JobDependency& wanted) {
-      const auto other = state.job(job.namespace_, wanted.name);
-      if (other == nullptr || has_status(state, job, wanted).value_or(!if_unknown)) return false;
-      if (other->is_periodic() || other->is_parameterized() || (wanted.status != "jobRunning" && !is_batch(*other)))
-        return true;
-      if (const auto gate = gate_in(state, *other); gate != nullptr && gate->stage != GateStage::placing)
-        return !gate->waits();
-      if (other->stop && wanted.status == "jobRunning") return true;
-      return is_batch(*other) && other->status == model::JobStatus::dead &&
-             (if_unknown ||
-              std::ranges::all_of(allocs_of_whole_job(state, *other), &model::Allocation::client_terminal));
+  static bool has_unfit_sibling(const Moment& moment, const model::Job& job) {
+    return std::ranges::any_of(moment.groups, [&](const Group& group) {
+      return group.is_wanted() && group.is_blocked && are_siblings(*group.job, job) &&
+             allocs_of_whole_job(moment.state, *group.job).empty() &&
+             fits_empty_node(moment.state, *group.job) == false;
     });
   }
 
@@ -246,17 +260,29 @@ class Admissions final : public Promise {
     if (one.gate->stage == GateStage::dependency) {
       const Duration timeout = job.dependencies->timeout;
       if (timeout > Duration{} && is_over(moment.now, one.gate->since, timeout)) return "its timeout has passed";
-      if (is_hopeless(moment.state, job, false)) return "a dependency cannot be met";
-      return are_met(moment.state, job, false) ? "its dependencies are met" : nullptr;
+      if (any_dependency(moment.state, job, [](const AllowedVerdicts& may) { return !may.met && !may.open; }))
+        return "a dependency cannot be met";
+      const bool is_open = any_dependency(moment.state, job, [](const AllowedVerdicts& may) { return may.open; });
+      return is_open ? nullptr : "its dependencies are decided";
     }
-    if (one.gate->stage == GateStage::limit) return free_slots(moment.state, job) > 0 ? "a slot is free" : nullptr;
+    if (one.gate->stage == GateStage::limit) {
+      if (free_slots(moment.state, job) > 0) return "a slot is free";
+      const bool must_pass = fits_empty_node(moment.state, job) == true && has_unfit_sibling(moment, job) &&
+                             !excused("older servers", terms_.has_older_servers);
+      return must_pass ? "a child that fits no node holds a slot" : nullptr;
+    }
     if (one.gate->stage != GateStage::queue) return nullptr;
     const auto is_ahead = [&](const WaitingJob& other) {
       return other.gate->stage == GateStage::placing && other.job->node_pool == job.node_pool &&
              has_unplaced_work(moment.state, *other.job);
     };
-    return queue_for(moment.state, job) != nullptr && std::ranges::any_of(all, is_ahead) ? nullptr
-                                                                                         : "no job is ahead of it";
+    const model::BatchQueueConfig* const queue = queue_for(moment.state, job);
+    const auto ahead = std::ranges::find_if(all, is_ahead);
+    if (queue == nullptr || ahead == all.end()) return "no job is ahead of it";
+    const bool must_pass = fits_empty_node(moment.state, *ahead->job) == false &&
+                           fits_empty_node(moment.state, job) == true &&
+                           is_over(moment.now, ahead->gate->stage_since, queue->constraint_timeout);
+    return must_pass ? "the job ahead of it fits no node" : nullptr;
   }
 };
 

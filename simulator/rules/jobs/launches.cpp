@@ -1,8 +1,8 @@
-// LAUNCHES: a periodic job that is not stopped launches once per scheduled time. With `prohibit_overlap`, it launches
-// only after the previous launch has ended. A dispatch creates one job per idempotency token.
+// LAUNCHES: a periodic job that is not stopped launches once per scheduled time, also across a restore. With
+// `prohibit_overlap`, it launches only after the previous launch has ended. A dispatch creates one job per idempotency
+// token.
 #include <cstdlib>
 #include <map>
-#include <set>
 
 #include <fmt/format.h>
 
@@ -16,11 +16,9 @@ class Launches final : public Promise {
   using Promise::Promise;
 
   void restored(const Moment& moment) override {
-    for (const Group& group : moment.groups) {
-      if (group.job == nullptr) continue;
-      if (group.job->is_periodic()) busy_at_[{group.job->namespace_, group.job->id}] = moment.now;
-      if (!group.job->parent_id.empty()) launched_.emplace(group.job->namespace_, group.job->id);
-    }
+    for (const Group& group : moment.groups)
+      if (group.job != nullptr && group.job->is_periodic())
+        busy_at_[{group.job->namespace_, group.job->id}] = moment.now;
   }
 
   Wrong changed(const Change& change) override {
@@ -94,10 +92,9 @@ class Launches final : public Promise {
     });
   }
 
-  Wrong judge_launch(const Change& change, const model::Job& child) {
-    const bool is_new = launched_.emplace(child.namespace_, child.id).second;
+  Wrong judge_launch(const Change& change, const model::Job& child) const {
     if (past_.is_requested("/v1/job/" + child.parent_id + "/periodic/force")) return std::nullopt;
-    if (!is_new) return "a second time";
+    if (past_.was_launched(child)) return "a second time";
     Wrong wrong;
     const auto may_launch = [&](const State& state) {
       const auto parent = state.job(child.namespace_, child.parent_id);
@@ -123,7 +120,6 @@ class Launches final : public Promise {
     return wrong;
   }
 
-  std::set<JobName> launched_;
   // when each parent job was last on hold, or it or one of its children last changed
   std::map<JobName, WallTime> busy_at_;
 };

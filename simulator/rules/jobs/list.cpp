@@ -63,7 +63,16 @@ constexpr checkers::RuleRow job_rows[] = {
              "No job starts before its dependencies are met or before its turn in a queue."),
     job_rule("LIMIT", make_limits, "Children start oldest first, and within `max_concurrent`."),
     job_rule("ADMITTED", make_admissions,
-             "A waiting job starts when it can, and fails only for a dependency that timed out or cannot be met."),
+             "A waiting job starts when it can, also behind one that fits no node. It fails only for a dependency that "
+             "timed out or cannot be met, and is skipped only if it is not needed."),
+    job_rule("ORDER", make_run_order,
+             "A process starts only after the hosts have seen the runs that its job depends on, with matching metadata "
+             "or launch time."),
+    job_rule("SLOTS", make_slots, "At most `max_concurrent` children have processes at once."),
+    job_rule(
+        "ACCEPTED", make_submissions,
+        "A waiting update is a listed version, and is not lost to scaling or an outdated `-check-index`. A version "
+        "that has run comes back without a wait."),
     job_rule("INTERRUPTED", make_interruptions, "Host shutdowns neither complete nor fail tasks."),
     job_rule("CORES", make_cores, "A task with `cores` runs only on those cores."),
     job_rule("CLAIMS", make_csi_claims,

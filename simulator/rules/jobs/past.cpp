@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/model/run_result.hpp"
 #include "core/model/stop_reason.hpp"
 #include "simulator/rules/jobs/promise.hpp"
 
@@ -52,7 +53,7 @@ bool has_returned(const Change& change, const model::Allocation& before, const m
 
 bool was_cut_short(const model::Allocation& alloc) {
   const model::TaskGroup& group = spec_of(alloc);
-  if (group.max_run_duration && alloc.client_description.contains("max_run_duration")) return false;
+  if (group.max_run_duration && model::has_timed_out(alloc)) return false;
   const bool has_leader = std::ranges::any_of(group.tasks, &model::Task::leader);
   return std::ranges::any_of(group.tasks, [&](const model::Task& task) {
     return (has_leader ? task.leader : !task.lifecycle) && has_killing_event(alloc, task);
@@ -108,6 +109,8 @@ std::optional<WallTime> Past::last_granted(const std::string& target) const { re
 std::optional<WallTime> Past::silent_since(const std::string& node_id) const { return time_in(silent_since_, node_id); }
 
 void Past::take(const Change& change) {
+  for (const auto& [before, after] : change.jobs)
+    if (before == nullptr && !after->parent_id.empty()) launched_.emplace(after->namespace_, after->id);
   for (const auto& [before, after] : change.deployments)
     if (after == nullptr) collected_.push_back({before, change.after.index()});
   for (const auto& [before, after] : change.nodes) {

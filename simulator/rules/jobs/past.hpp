@@ -85,6 +85,8 @@ class Past {
   /// replaced.
   const Endings& endings(const model::Job& job, const std::string& group) const;
   static const std::string& place_of(const model::Allocation& alloc);
+  /// Whether a child with this ID has existed, also in a state that a restore has replaced.
+  bool was_launched(const model::Job& child) const { return launched_.contains({child.namespace_, child.id}); }
   /// When the node last stopped being ready, by the leader's clock and rounded down to a second.
   std::optional<WallTime> silent_since(const std::string& node_id) const;
 
@@ -109,6 +111,7 @@ class Past {
   std::vector<Collected> collected_;
   std::map<std::pair<std::uint64_t, std::string>, Endings> endings_;  // keyed by job create index and group
   std::map<std::string, WallTime> silent_since_;
+  std::set<std::pair<std::string, std::string>> launched_;  // namespace and ID
 };
 
 }  // namespace simulator::promises

@@ -25,6 +25,7 @@ void Past::restart(WallTime now, const State& replaced, const State& restored) {
     return true;
   });
   for (const Group& group : groups_in(restored)) {
+    if (group.job != nullptr && !group.job->parent_id.empty()) launched_.emplace(group.job->namespace_, group.job->id);
     if (group.is_wanted()) infer_endings(restored, group);
     for (const Alloc& alloc : group.allocs) {
       const Alloc newer = replaced.alloc(alloc->id);

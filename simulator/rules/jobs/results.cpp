@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/describe/text.hpp"
+#include "simulator/rules/jobs/finished_work.hpp"
 #include "simulator/rules/jobs/list.hpp"
 
 namespace simulator::promises {
@@ -20,23 +21,16 @@ class Results final : public Promise {
   using Promise::Promise;
 
   Wrong starting(const Moment&, const Process&) override {
-    plays_processes_ = true;
+    work_.starting();
     return std::nullopt;
   }
 
-  // A process may exit with 0 when it is told to stop. Other signals, as for a changed template, do not end its work.
   Wrong signalled(const Moment&, const Process& process, std::int32_t) override {
-    if (process.on_client == nullptr || process.on_client->job->parent_id.empty()) return std::nullopt;
-    const auto task = process.on_client->task_states.find(process.task);
-    if (task != process.on_client->task_states.end() &&
-        std::ranges::count(task->second.events, "Killing", &model::TaskEvent::type) > 0)
-      killed_.emplace(process.alloc_id, process.task);
+    work_.signalled(process);
     return std::nullopt;
   }
 
-  void ended(const Moment&, const Process& process, bool well) override {
-    if (well && !killed_.contains({process.alloc_id, process.task})) finished_.emplace(process.alloc_id, process.task);
-  }
+  void ended(const Moment&, const Process& process, bool well) override { work_.ended(process, well); }
 
   Wrong changed(const Change& change) override {
     if (!change.after.keeps_history()) return std::nullopt;
@@ -69,9 +63,10 @@ class Results final : public Promise {
       return std::nullopt;
     const auto parent = change.after.job(job->namespace_, job->parent_id);
     if (parent == nullptr || parent->create_index > job->create_index) return std::nullopt;
+    const std::uint64_t first_version = job->stop && job->version > 0 ? job->previous_version() : job->version;
     std::vector<Alloc> allocs;
     change.after.allocs_of_job(job->namespace_, job->id, [&](const Alloc& alloc) {
-      if (alloc->job->create_index == job->create_index && alloc->job->version + (job->stop ? 1 : 0) >= job->version)
+      if (alloc->job->create_index == job->create_index && alloc->job->version >= first_version)
         allocs.push_back(alloc);
       return true;
     });
@@ -92,23 +87,25 @@ class Results final : public Promise {
 
   const char* objection_to(const Change& change, const model::JobRun& run, const model::Job& job,
                            const std::vector<Alloc>& allocs) const {
-    if (const auto gate = gate_in(change.after, job); gate != nullptr && gate->blocks())
+    if (const auto gate = gate_in(change.after, job); gate != nullptr && gate->blocks()) {
+      if (gate->skipped) return run.result == model::RunResult::skipped ? nullptr : "it was not needed";
       return run.result == model::RunResult::failed ? nullptr : "its dependency has failed";
+    }
     std::set<std::pair<std::string, std::string>> placed, done, done_in_time;
     for (const Alloc& alloc : allocs) {
       const auto& instance = *placed.emplace(alloc->task_group, Past::place_of(*alloc)).first;
-      if (!has_done_its_work(change, *alloc)) continue;
+      if (!work_.is_done(*change.hosts, *alloc)) continue;
       done.insert(instance);
       if (!may_be_out_of_time(change, *alloc)) done_in_time.insert(instance);
     }
-    std::int64_t wanted = 0;
-    for (const model::TaskGroup& group : job.task_groups) wanted += group.count.value_or(0);
-    wanted = std::max<std::int64_t>(std::ssize(placed), is_per_node(job) ? std::min<std::int64_t>(wanted, 1) : wanted);
+    const std::int64_t wanted = std::max<std::int64_t>(std::ssize(placed), instances_of_run(job));
     if (run.result == model::RunResult::succeeded)
       return std::ssize(done) < wanted ? "an instance has not finished its work" : nullptr;
     if (std::ssize(done_in_time) == wanted) return "every instance has finished its work";
     const Alloc alloc = change.after.alloc(run.alloc_id);
     if (alloc == nullptr) return std::ssize(placed) == wanted ? "it names no allocation" : nullptr;
+    if (alloc->desired_transition.cut_off && run.result != model::RunResult::timed_out)
+      return run.result == model::RunResult::failed ? nullptr : "a drain has cut it off";
     if ((run.result == model::RunResult::failed) == (alloc->client_status == model::ClientStatus::complete))
       return "its allocation has another status";
     if (run.result == model::RunResult::timed_out && !may_be_out_of_time(change, *alloc)) return "its time was not up";
@@ -120,22 +117,7 @@ class Results final : public Promise {
     return limit && may_be_over(change.now, WallTime{alloc.create_time}, *limit);
   }
 
-  bool has_done_its_work(const Change& change, const model::Allocation& alloc) const {
-    if (alloc.client_status != model::ClientStatus::complete || was_cut_short(alloc)) return false;
-    const bool has_seen_processes = plays_processes_ && !past_.is_inherited(alloc) &&
-                                    change.hosts->plugin_faults(alloc) != Hosts::PluginFaults::lied;
-    const auto& tasks = spec_of(alloc).tasks;
-    const bool has_leader = std::ranges::any_of(tasks, &model::Task::leader);
-    return std::ranges::all_of(tasks, [&](const model::Task& task) {
-      if (has_leader ? !task.leader : task.lifecycle.has_value()) return true;
-      if (has_seen_processes) return finished_.contains({alloc.id, task.name});
-      const auto state = alloc.task_states.find(task.name);
-      return !alloc.server_terminal() || (state != alloc.task_states.end() && state->second.started_at.is_set());
-    });
-  }
-
-  bool plays_processes_ = false;                                     // model clients have none
-  std::set<std::pair<std::string, std::string>> killed_, finished_;  // allocation and task
+  FinishedWork work_{past_};
 };
 
 }  // namespace

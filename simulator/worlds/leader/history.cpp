@@ -9,6 +9,8 @@ Outcome play_jobs(io_sim::Choices& choices, std::size_t max_steps, Detail detail
   // Lines need more steps to form than a default history has.
   if (max_steps > jobs_world.default_steps && choices.stream("focus", "gates").below(3) == 2)
     mix.with.emplace_back("gates");
+  else if (max_steps > jobs_world.default_steps && choices.stream("focus", "waiting").below(3) == 2)
+    mix.with.emplace_back("waiting");
   if (choices.stream("focus", "stalls").below(10) == 9) mix.with.emplace_back("stalls");
   quick::Played played = quick::play(choices, max_steps, mix, detail);
   Outcome out{.story = std::move(played.story),

@@ -88,10 +88,17 @@ void LoneLeader::request(core::api::Request request, std::function<void(const co
       core::api::route(LeaderView(state_), request, agenda_.now(), agenda_.instant(), false, rng_);
   if (const auto* const answer = core::base::get_if<core::api::Answer>(&outcome)) return answered(*answer);
   auto* const write = core::base::get_if<core::api::Write>(&outcome);
-  core::check(write != nullptr && write->next == nullptr,
-              "a generated request must either be answered directly or write exactly one command");
+  core::check(write != nullptr, "a generated request must either be answered directly or write a command");
   auto applied = [this, request = std::move(request), answered = std::move(answered), answer = std::move(write->answer),
-                  always = write->then_again, when_refused = write->again_when_refused](const state::Applied& result) {
+                  next = write->next, always = write->then_again,
+                  when_refused = write->again_when_refused](const state::Applied& result) {
+    if (next != nullptr) {
+      core::api::Request continued = request;
+      continued.next = next;
+      continued.step_result = {};
+      if (!result.error.empty()) continued.step_result = std::unexpected(result.error);
+      return this->request(std::move(continued), answered);
+    }
     if (always || (when_refused && !result.error.empty())) return this->request(request, answered);
     answered(answer(state_.index(), result, state_));
   };

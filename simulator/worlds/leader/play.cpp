@@ -135,7 +135,7 @@ class Play final : private promises::Hosts {
     draw_plugins(choices.stream("focus", "plugins"), mix_);
     if (mix_.has("gates")) {
       mix_.jobs = 4;
-    } else if (!draw_tight_fit(choices.stream("focus", "tight_fit"), mix_)) {
+    } else if (!mix_.has("waiting") && !draw_tight_fit(choices.stream("focus", "tight_fit"), mix_)) {
       draw_health(choices.stream("focus", "health"), mix_);
       draw_focus(choices.stream("focus"), mix_);
     }
@@ -144,7 +144,7 @@ class Play final : private promises::Hosts {
       core::model::Node node = plain_node(i);
       if (setup_.nodes_differ) tell(fmt::format("{}: {}", node.name, vary(node, rng_)));
       if (mix_.has("devices")) tell(fmt::format("{}: {}", node.name, add_plugins(node, rng_)));
-      if (mix_.has("gates") && i == 1) node.node_pool = "other";
+      if ((mix_.has("gates") || mix_.has("waiting")) && i == 1) node.node_pool = "other";
       clients_.emplace_back(agenda_, leader_, std::move(node), rng_.fork());
     }
   }
