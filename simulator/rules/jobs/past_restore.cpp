@@ -7,6 +7,16 @@
 #include "simulator/rules/jobs/promise.hpp"
 
 namespace simulator::promises {
+namespace {
+
+// A child that gave its slot back has run in part.
+bool has_returned_to_line(const State& state, const Group& group) {
+  if (!group.is_gated || group.spec == nullptr) return false;
+  const auto gate = gate_in(state, *group.job);
+  return gate->stage == model::GateStage::limit && gate->create_index > group.job->job_modify_index;
+}
+
+}  // namespace
 
 void Past::restart(WallTime now, const State& replaced, const State& restored) {
   restored_at_ = restored.index();
@@ -26,7 +36,7 @@ void Past::restart(WallTime now, const State& replaced, const State& restored) {
   });
   for (const Group& group : groups_in(restored)) {
     if (group.job != nullptr && !group.job->parent_id.empty()) launched_.emplace(group.job->namespace_, group.job->id);
-    if (group.is_wanted()) infer_endings(restored, group);
+    if (group.is_wanted() || has_returned_to_line(restored, group)) infer_endings(restored, group);
     for (const Alloc& alloc : group.allocs) {
       const Alloc newer = replaced.alloc(alloc->id);
       const bool is_undone = newer == nullptr ? replaced.table_index(core::state::Table::allocs) > 0
