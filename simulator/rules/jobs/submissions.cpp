@@ -103,9 +103,13 @@ class Submissions final : public Promise {
     const auto before = change.before.job(gate.namespace_, gate.job_id);
     if (before == nullptr) return std::nullopt;
     const auto start = past_.last_asked(fmt::format("/v1/job/{}?sim_start={}", gate.job_id, before->job_modify_index));
-    if (start && past_.last_asked("/v1/jobs") < start && before->stop && before->version > 0 &&
-        before->meta == change.after.job(gate.namespace_, gate.job_id)->meta)
-      return before->previous_version();
+    if (start && past_.last_asked("/v1/jobs") < start && before->stop && before->version > 0) {
+      // A revert to a stopped version also stops the job, but with another file.
+      const auto stopped = change.before.job_version(gate.namespace_, gate.job_id, before->previous_version());
+      if (stopped != nullptr && stopped->meta == before->meta &&
+          before->meta == change.after.job(gate.namespace_, gate.job_id)->meta)
+        return stopped->version;
+    }
     std::optional<std::uint64_t> out;
     change.after.rows<core::state::HistoryEntries>("", [&](const Ref<model::HistoryEntry>& entry) {
       if (entry->index == change.after.index() && entry->kind == model::HistoryKind::reverted) out = entry->to;
