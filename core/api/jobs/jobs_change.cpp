@@ -231,7 +231,10 @@ Outcome job_revert(Call& call) {
   if (current == nullptr) return failure(500, fmt::format("job \"{}\" not found", call.id));
   const auto wanted = version_in(call, *body);
   if (!wanted) return wanted.error();
-  if ((*wanted)->version == current->version) return failure(500, "can't revert to current version");
+  // A revert to the current version discards the update that waits.
+  if ((*wanted)->version == current->version &&
+      !state::has_waiting_update(state::gate_of(call.state(), *current).get()))
+    return failure(500, "can't revert to current version");
   if (member(*body, "EnforcePriorVersion") != nullptr) {
     const auto enforced = number_member(*body, "EnforcePriorVersion");
     if (!enforced) return enforced.error();

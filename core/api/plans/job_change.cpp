@@ -83,7 +83,9 @@ ChangeResult forecast_revert(const ChangeContext& in) {
   const auto wanted = in.forecast.state().submitted_version(in.job.namespace_, in.job.id,
                                                             static_cast<std::uint64_t>(in.change.version));
   if (wanted == nullptr) return std::unexpected(fmt::format("version {} not found", in.change.version));
-  if (wanted->version == in.job.version) return std::unexpected("can't revert to current version");
+  if (wanted->version == in.job.version &&
+      !state::has_waiting_update(state::gate_of(in.forecast.state(), in.job).get()))
+    return std::unexpected("can't revert to current version");
   return in.restore(*wanted);
 }
 

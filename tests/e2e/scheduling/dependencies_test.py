@@ -91,6 +91,24 @@ class MatchTest(ReleaseCase):
         said = self.says(0, "job", "run", self.file("proxy", group=QUICK, more=after("api", "jobRunning")))
         self.assertEqual(said.count('job "api" version 0, which was serving'), 1, said)
 
+    def test_a_release_waits_until_the_canary_of_its_database_is_promoted(self):
+        def submit(name, release, update="", more=""):
+            self.run_job(self.dev, name, script=f"exec sleep 360{release}", more=f'meta {{ release = "{release}" }}\n{more}',
+                         group=f'update {{\n min_healthy_time = "100ms"\n {update}\n}}')
+
+        def deployment():
+            return self.dev.read("/v1/job/db/deployment") or {}
+
+        submit("db", 1)
+        wait_until(lambda: deployment().get("Status") == "successful", "release 1 is deployed")
+        submit("db", 2, "canary = 1")
+        wait_until(lambda: [one["HealthyAllocs"] for one in deployment()["TaskGroups"].values() if one["DesiredCanaries"]] == [1],
+                   "the canary is healthy")
+        submit("app", 2, more='dependency {\n job {\n name = "db"\n status = "jobRunning"\n match = ["release"]\n}\n}')
+        self.assertIn("has not been deployed", str(self.dev.read("/v1/job/app/gate")))
+        self.says(0, "job", "promote", "-detach", "db")
+        wait_until(lambda: self.dev.allocs("app", "running"), "the application starts")
+
     def test_each_launch_waits_for_the_launch_of_the_same_time(self):
         schedule = 'periodic { crons = ["*/5 * * * * * *"] }\n'
         launch = "${NOMAD_JOB_ID}"
@@ -158,6 +176,12 @@ class WaitingVersionTest(ReleaseCase):
         self.migrate(3)
         self.assertIn("discarded", self.ends(second, 1))
         self.ends(third, 0)
+
+    def test_a_revert_to_the_current_version_discards_it(self):
+        run = self.follow(self.web(2))
+        self.assertIn("discards version 1", "".join(self.dev.nomad("job", "revert", "-detach", "web", "0")[1:]))
+        self.ends(run, 1)
+        self.assertEqual(self.versions(), [(1, "never started"), (0, None)])
 
     def test_two_runs_of_one_file_both_succeed(self):
         runs = [self.follow(self.web(2)) for _ in range(2)]

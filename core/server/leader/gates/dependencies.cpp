@@ -97,12 +97,17 @@ DependencyState of_earlier_version(const state::State& state, const WantedRun& w
   for (const auto& [key, value] : wanted.meta) values.push_back(fmt::format("{} = \"{}\"", key, value));
   DependencyState out{open, fmt::format("has no run with {}", fmt::join(values, " and ")), {}, true};
   if (wanted.status == "jobRunning") return out;
+  bool has_dropped_versions = true;
+  bool has_agreed = false;
   state.job_versions(wanted.namespace_, wanted.job_id, [&](const state::Ref<model::Job>& version) {
+    has_dropped_versions = version->version > 0;
     if (version->stop || !agrees(*version, wanted)) return true;
+    has_agreed = true;
     const auto run = run_of_version(state, *version);
     if (run) out = after_end(wanted, *run, version->version);
     return !run;
   });
+  if (out.is_absent && (has_dropped_versions || has_agreed)) out.description += " among those that are still stored";
   return out;
 }
 
@@ -122,8 +127,13 @@ DependencyState of_job(const state::State& state, const WantedRun& wanted, const
   if (target.stop) return {impossible, "is stopped"};
   if (std::ranges::all_of(target.task_groups, [](const model::TaskGroup& group) { return group.count == 0; }))
     return {open, "is scaled to zero", {}, true};
-  return is_fully_serving(state, target) ? DependencyState{met, "is serving", {target.id, version}}
-                                         : DependencyState{open, "is not serving"};
+  if (!is_fully_serving(state, target)) return {open, "is not serving"};
+  // Canaries serve too, and a release may still be reverted until its deployment has succeeded.
+  if (const auto deployment = wanted.meta.empty() ? nullptr : state.latest_deployment(target.namespace_, target.id);
+      deployment != nullptr && deployment->job_create_index == target.create_index &&
+      deployment->job_version == target.version && deployment->status != model::DeploymentStatus::successful)
+    return {open, "has not been deployed successfully"};
+  return {met, "is serving", {target.id, version}};
 }
 
 struct Launch {

@@ -20,7 +20,9 @@ std::string unmet_dependencies(const state::State& state, const model::Job& job)
   if (job.dependencies)
     for (const model::JobDependency& one : job.dependencies->jobs)
       if (const auto found = dependency_state(state, {job, one}); found.verdict != DependencyState::Verdict::met)
-        unmet.push_back(fmt::format("job \"{}\" {}", one.name, found.description));
+        unmet.push_back(
+            fmt::format("job \"{}\" {}{}", one.name, found.description,
+                        found.verdict == DependencyState::Verdict::open ? "" : " (so this one will not start)"));
   return unmet.empty() ? "all have just been met" : fmt::to_string(fmt::join(unmet, ", "));
 }
 
