@@ -16,6 +16,7 @@
 #include "core/server/leader/rollback.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/server/leader/touched_job.hpp"
+#include "core/state/gates.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/shortlists.hpp"
 #include "core/state/watch.hpp"
@@ -258,9 +259,17 @@ Decision Deployments::decide(Now now, const std::string& key, Memory& memory) {
   const auto job = state().row<state::Jobs>(key);
   const auto deployment = job != nullptr ? state().latest_deployment(job->namespace_, job->id) : nullptr;
   if (deployment == nullptr || !deployment->active()) return {};
-  // The scheduler cancels deployments whose job was deleted, stopped or updated.
-  if (job->stop || job->version != deployment->job_version || job->create_index != deployment->job_create_index)
-    return {};
+  // The scheduler cancels deployments whose job was deleted, stopped or updated, but it does not see a gated version.
+  if (job->stop || job->version != deployment->job_version || job->create_index != deployment->job_create_index) {
+    Decision out;
+    if (state::is_gated(state(), *job))
+      out.commands.emplace_back(
+          state::UpdateDeployment{.deployment_id = deployment->id,
+                                  .change = model::DeploymentChange{deployment->id, model::DeploymentStatus::cancelled,
+                                                                    std::string(model::deployment_text::newer_job)},
+                                  .time = now.wall});
+    return out;
+  }
   auto& notes = memory.as<DeploymentNotes>();
   if (notes.id != deployment->id) notes = {deployment->id, last_release(state(), *job)};
   // A held job gets no placements and cannot make progress. Releasing it restarts the deadline.

@@ -177,6 +177,19 @@ TEST_F(DeploymentWatcher, ANewLeaderCountsTheDeadlineFromARelease) {
              });
 }
 
+TEST_F(DeploymentWatcher, CancelsTheDeploymentOfAVersionWhoseSuccessorWaitsAtItsGate) {
+  model::Job job = service(1, "a");
+  job.datacenters = {"nowhere"};
+  submit(job);
+  state::DeleteEvals blocked;
+  for (const auto& eval : world.evals(model::EvalStatus::blocked)) blocked.eval_ids.push_back(eval->id);
+  world.apply(blocked);
+  job.dependencies = model::JobDependencies{1h, {{"migrate", "jobComplete"}}};
+  const auto eval = core::server::evaluation_of(job, model::EvalTrigger::job_register, {{}, world.now}, world.rng);
+  world.apply(state::RegisterJob{job, std::nullopt, eval, world.now});
+  tests::expect_decisions<Deployments>(world, {{"it waits", {}, "Cancelled due to newer version of job"}});
+}
+
 TEST_F(DeploymentWatcher, FailsADeploymentThatPlacesNothingAtItsDeadline) {
   model::Job job = with_deadline(service(1, "a"));
   job.datacenters = {"nowhere"};
