@@ -141,8 +141,9 @@ const std::map<std::string_view, std::string_view> refusals_of_routes{
     // The cluster has nothing to rebalance.
     {"GET /v1/operator/rebalance", "no rebalance"},
     {"DELETE /v1/operator/rebalance", "no rebalance"},
-    // These routes need something that the cluster lacks: a WebSocket, a client caller, a canary, a claim or a CSI
-    // controller.
+    // These routes need something that the cluster lacks: a WebSocket, a client caller, a canary, a claim, a failed
+    // run or a CSI controller.
+    {"PUT /v1/job/:id/retry", "cannot be retried"},
     {"GET /v1/job/:id/action", "websocket"},
     {"GET /v1/client/allocation/:uuid/exec", "websocket"},
     {"PUT /v1/allocation/:uuid/identities", "Permission denied"},
