@@ -55,8 +55,10 @@ void describe_wait(Rollout& rollout, const model::Job& job, const core::state::S
 std::vector<std::string> doubts_of_waits(const core::state::State& before, const core::state::State& now) {
   std::vector<std::string> ids;
   now.rows<core::state::JobGates>("", [&](const core::state::Ref<model::JobGate>& gate) {
-    if (gate->stage == model::GateStage::dependency && gate->create_index <= before.index())
-      ids.push_back(gate->job_id);
+    // A periodic job may always have a new launch that waits.
+    const bool is_new_child =
+        gate->create_index > before.index() && !now.job(gate->namespace_, gate->job_id)->parent_id.empty();
+    if (gate->stage == model::GateStage::dependency && !is_new_child) ids.push_back(gate->job_id);
     return true;
   });
   if (ids.empty()) return {};

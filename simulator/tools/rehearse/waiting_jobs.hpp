@@ -23,7 +23,7 @@ bool take_awaited_jobs(Capture& capture, std::span<const JobRef> submitted = {})
 /// Corrects the rollout of a submitted job that has not passed its dependencies in `now`.
 void describe_wait(Rollout& rollout, const model::Job& job, const core::state::State& now);
 
-/// Returns a doubt if jobs that waited for their dependencies in `before` still do so in `now`.
+/// Returns a doubt if jobs that were submitted, or waited already in `before`, wait for their dependencies in `now`.
 std::vector<std::string> doubts_of_waits(const core::state::State& before, const core::state::State& now);
 
 }  // namespace simulator::rehearse

@@ -47,6 +47,7 @@ class Releases(Rehearsing):
                 deployed = (*source, "-for", "2m", "-expect", "deployed")
                 self.rehearse(0, *deployed, "-run", self.shop(1, count=2))
                 self.assertIn('the status of shop is "waiting"', self.rehearse(1, *deployed, "-run", self.shop(2)))
+                self.rehearse(4, *source, "-for", "2m", "-expect", "shop >= 1", "-run", self.shop(2))
                 self.rehearse(0, *deployed, "-run", self.shop(2), "-run", self.migration(2))
 
     def test_an_update_that_already_waits_starts_after_its_migration(self):
