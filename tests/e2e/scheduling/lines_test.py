@@ -38,7 +38,8 @@ class LinesTest(support.TestCase):
         return self.dev.read(f"/v1/job/{job}/gate")
 
     def is_blocked(self, job):
-        wait_until(lambda: any(one["Status"] == "blocked" for one in self.dev.read(f"/v1/job/{job}/evaluations")), f"{job} is blocked")
+        wait_until(lambda: any(one["Status"] == "blocked" for one in self.dev.read(f"/v1/job/{job}/evaluations")),
+                   f"{job} is blocked")
 
     def problems(self):
         return json.loads(self.dev.nomad("operator", "problems", "-json")[1])
@@ -52,7 +53,8 @@ class LinesTest(support.TestCase):
         self.batch("small")
         self.dev.running("small")
         problem = self.problem("unplaced")
-        self.assertEqual((problem["Jobs"][0]["ID"], problem["Problems"][0]["Reason"], problem["Severity"]), ("giant", "too-large", "critical"))
+        self.assertEqual((problem["Jobs"][0]["ID"], problem["Problems"][0]["Reason"], problem["Severity"]),
+                         ("giant", "too-large", "critical"))
 
     def test_a_child_that_fits_no_node_lends_its_slot(self):
         self.batch("p", LIMITED, memory=5000)
@@ -120,7 +122,8 @@ class LinesTest(support.TestCase):
 
     def test_a_forced_reschedule_waits_for_a_slot(self):
         script = f'[ "$NOMAD_META_fails" = yes ] && [ ! -e {self.folder}/go ] && exit 1; {self.until_told("go")}'
-        self.batch("p", f'{NIGHT}\nparameterized {{\n max_concurrent = 1\n meta_optional = ["fails"]\n}}', script=script, group=ONE_RETRY)
+        self.batch("p", f'{NIGHT}\nparameterized {{\n max_concurrent = 1\n meta_optional = ["fails"]\n}}',
+                   script=script, group=ONE_RETRY)
         failed, other = self.dispatch(fails="yes"), self.dispatch()
         self.dev.running(other)
         self.assertIn("waits for a slot", self.says("job", "eval", "-force-reschedule", failed))
