@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/log_lines.hpp"
 #include "core/describe/text.hpp"
 
 namespace core::agent {
@@ -35,8 +36,7 @@ void Lifecycle::start(Turn& turn) {
 }
 
 void Lifecycle::stood_still(Turn& turn, Duration time) {
-  turn.log(world::LogLevel::warn, "agent", "the process was paused or busy; timeouts were extended",
-           {{"for", describe::duration_text(time)}});
+  turn.log(world::LogLevel::warn, "agent", log_line::process_paused, {{"for", describe::duration_text(time)}});
   if (server_) server_.feed(turn, server::Stalled{time});
   if (client_) client_.feed(turn, client::StoodStill{time});
 }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/base/log_lines.hpp"
+
 namespace core::gossip {
 
 namespace serf = wire::serf;
@@ -65,7 +67,7 @@ void Serf::node_joined(Turn& turn, const Node& node) {
       intents_.erase(intent);
     }
   }
-  turn.note(Level::info, "serf: EventMemberJoin: " + member.name() + " " + member.address().ip_text());
+  turn.note(Level::info, log_line::member_joined.with(member.name() + " " + member.address().ip_text()));
   turn.out.push_back(MemberJoined{member});
 }
 
@@ -90,10 +92,10 @@ void Serf::set_gone(Turn& turn, Member& member, MemberStatus status) {
   set_status(member, status);
   member.gone_since = turn.now;
   if (status == MemberStatus::left) {
-    turn.note(Level::info, "serf: EventMemberLeave: " + member.name() + " " + member.address().ip_text());
+    turn.note(Level::info, log_line::member_left.with(member.name() + " " + member.address().ip_text()));
     turn.out.push_back(MemberLeft{member});
   } else {
-    turn.note(Level::info, "serf: EventMemberFailed: " + member.name() + " " + member.address().ip_text());
+    turn.note(Level::info, log_line::member_failed.with(member.name() + " " + member.address().ip_text()));
     turn.out.push_back(MemberFailed{member});
   }
 }

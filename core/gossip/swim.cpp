@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/log_lines.hpp"
 #include "core/wire/serf/serf_message.hpp"
 
 namespace core::gossip {
@@ -272,7 +273,7 @@ void Swim::refute(Turn& turn, Incarnation accused, const std::string& what) {
   changes_.push_back({Change::Kind::refreshed, node.name()});
   // After a restart, the others remember the earlier life, or suspect it.
   const bool follows_start = turn.now - started_ < config_.profile.push_pull_interval;
-  turn.note(follows_start ? Level::info : Level::warn, "memberlist: Refuting " + what);
+  turn.note(follows_start ? Level::info : Level::warn, log_line::rumour_refuted.with(what));
 }
 
 void Swim::merge(Turn& turn, std::vector<wire::serf::NodeState> nodes) {

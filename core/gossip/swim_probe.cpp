@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "core/base/log_lines.hpp"
 #include "core/gossip/swim.hpp"
 #include "core/wire/serf/packet.hpp"
 
@@ -76,7 +77,7 @@ void Swim::end_probe(Turn& turn) {
   // Helpers that do not even say nack point at our own network.
   awareness_.add(round.nacks_expected > 0 ? round.nacks_expected - round.nacks : 1);
   if (target == nullptr || !target->living()) return;
-  turn.note(Level::info, "memberlist: Suspect " + round.target + " has failed, no acks received");
+  turn.note(Level::info, log_line::member_suspected.with(round.target));
   suspect(turn, {target->incarnation.value, target->name(), config_.name});
 }
 

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <utility>
 
 #include "core/hcl/parser.hpp"
 #include "core/hcl/utf8.hpp"
@@ -272,7 +273,7 @@ bool Parser::close_marker(TemplateParts& parts, Pos start) {
 void Parser::suggest_escape(Pos start, std::size_t reported) {
   constexpr std::string_view advice = " If this is meant for another language, such as a shell script, escape it";
   constexpr std::size_t longest_shown = 60;
-  if (out_.size() == reported || out_.back().detail.contains(advice)) return;
+  if (out_.size() == reported || std::exchange(escape_suggested_at_, out_.size()) == out_.size()) return;
   const char sign = source_.text()[start.byte];  // of "${" or "%{"
   const std::string_view line = source_.text().substr(start.byte, longest_shown);
   const auto end = line.substr(0, line.find('\n')).find('}');

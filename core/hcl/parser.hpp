@@ -135,6 +135,7 @@ class Parser {
   Pos peeked_at_;
   Pos peeked_end_;
   bool peeked_newlines_ = false;
+  std::size_t escape_suggested_at_ = 0;  // the number of errors when suggest_escape() last added to one
 };
 
 }  // namespace core::hcl

@@ -5,6 +5,7 @@
 
 #include "core/base/text.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/node_events.hpp"
 
 namespace core::model {
 namespace {
@@ -75,7 +76,7 @@ NodeEvent stop_event(const AnnouncedStop& stop) {
 }
 
 NodeEvent missed_heartbeat_event(const Node& node, WallTime time) {
-  NodeEvent out{"Node heartbeat missed", "Cluster", {}, time};
+  NodeEvent out{node_event::heartbeat_missed, "Cluster", {}, time};
   if (presence_of(node) == Presence::shut_down) out.details[stop_detail] = stop_of_machine;
   return out;
 }

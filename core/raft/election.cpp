@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
+#include "core/base/log_lines.hpp"
 #include "core/raft/raft.hpp"
 
 namespace core::raft {
@@ -117,8 +118,7 @@ void Raft::election_timer_fired(Step& step) {
     return start_election(step, false);
   if (role() == Role::follower)
     note(
-        step, configuration().voters() == 1 ? NoteLevel::info : NoteLevel::warn,
-        "heartbeat timeout reached, starting election",
+        step, configuration().voters() == 1 ? NoteLevel::info : NoteLevel::warn, log_line::heartbeat_timeout,
         {{"last-leader-addr", leader_ && configuration().find(*leader_) ? configuration().find(*leader_)->address : ""},
          {"last-leader-id", leader_.value_or("")}});
   else

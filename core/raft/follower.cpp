@@ -1,6 +1,7 @@
 // What a server does with its leader's messages (Raft §5.3).
 #include <algorithm>
 
+#include "core/base/log_lines.hpp"
 #include "core/raft/raft.hpp"
 
 namespace core::raft {
@@ -48,7 +49,7 @@ void Raft::on(Step& step, const SharedId& from, const AppendEntries& message) {
   if (message.term < hard_.term)
     return send(step, from, AppendEntriesReply{.term = hard_.term, .previous_index = message.previous_index});
   if (const auto why = why_malformed(message); !why.empty())
-    return note(step, NoteLevel::warn, "refusing a malformed AppendEntries", {{"from", from}, {"error", why}});
+    return note(step, NoteLevel::warn, log_line::malformed_entries, {{"from", from}, {"error", why}});
   if (message.term > hard_.term) become_follower(step, message.term, &from.get());
   if (!follow(step, from)) return;
 
@@ -87,7 +88,7 @@ bool Raft::take_entries(Step& step, const ServerId& from, const AppendEntries& m
     if (entry.index <= log_.last_index()) {
       if (log_.term_at(entry.index) == entry.term) continue;
       if (entry.index <= known_committed_) {
-        note(step, NoteLevel::error, "refusing to replace a committed entry",
+        note(step, NoteLevel::error, log_line::committed_entry_kept,
              {{"from", from}, {"index", std::to_string(entry.index.value)}});
         return false;
       }

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "core/base/log_lines.hpp"
 #include "core/raft/raft.hpp"
 
 namespace core::raft {
@@ -135,7 +136,7 @@ void Raft::on(Step& step, const TransferRequested& event) {
     note(step, NoteLevel::error, "cannot find peer to transfer leadership to", {{"peer", event.target.value_or("")}});
     return fail("cannot find peer");
   }
-  note(step, NoteLevel::info, "starting leadership transfer", {{"id", target->id}});
+  note(step, NoteLevel::info, log_line::transfer_started, {{"id", target->id}});
   leader->transfer = Transfer{target->id, step.now + config_.election_timeout, false};
   drive_transfer(step);
 }

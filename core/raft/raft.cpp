@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
+#include "core/base/log_lines.hpp"
 
 namespace core::raft {
 
@@ -139,7 +140,7 @@ void Raft::on(Step& step, const MessageReceived& event) {
   // has no term yet cannot tell what is too far.
   const bool leaps = hard_.term != Term{} && term.value > hard_.term.value + max_term_leap;
   if (term.value >= max_number || leaps || event.from == config_.self) {
-    note(step, NoteLevel::warn, "ignoring an invalid Raft message",
+    note(step, NoteLevel::warn, log_line::invalid_message,
          {{"from", event.from}, {"term", std::to_string(term.value)}});
     return;
   }

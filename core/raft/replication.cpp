@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
+#include "core/base/log_lines.hpp"
 #include "core/raft/raft.hpp"
 
 namespace core::raft {
@@ -190,12 +191,12 @@ void Raft::heartbeat_round(Step& step) {
     note(step, NoteLevel::warn, "failed to contact",
          {{"server-id", peer.id}, {"time", fmt::format("{}ms", silence.count() / 1'000'000)}});
   }
-  if (heard < configuration().quorum()) return step_down(step, "failed to contact quorum of nodes, stepping down");
+  if (heard < configuration().quorum()) return step_down(step, log_line::quorum_missed);
   // Heartbeats do not wait for the disk, so without this a leader whose disk hangs would lead for ever
   // and commit nothing.
   if (disk_stalled(step.now) && configuration().voters() > 1) {
     hand_over_at_once(step);
-    return step_down(step, "the disk is not responding, stepping down");
+    return step_down(step, log_line::disk_stalled);
   }
   std::erase_if(leader.peers, [&](const Progress& peer) {
     const bool knows = peer.match() >= peer.leaves_at && peer.told_commit >= peer.leaves_at;

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "core/base/check.hpp"
+#include "core/base/log_lines.hpp"
 #include "core/raft/raft.hpp"
 
 namespace core::raft {
@@ -219,7 +220,7 @@ void Raft::on(Step& step, const SharedId& from, const InstallSnapshot& message) 
       .term = hard_.term, .last_index = message.last_index, .last_term = message.last_term, .sent_ns = message.sent_ns};
   if (message.term < hard_.term) return send(step, from, reply);
   if (const auto why = why_malformed(message); !why.empty())
-    return note(step, NoteLevel::warn, "refusing a malformed InstallSnapshot", {{"from", from}, {"error", why}});
+    return note(step, NoteLevel::warn, log_line::malformed_snapshot, {{"from", from}, {"error", why}});
   if (message.term > hard_.term) become_follower(step, message.term, &from.get());
   if (!follow(step, from)) return;
   reply.term = hard_.term;

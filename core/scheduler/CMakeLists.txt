@@ -16,6 +16,6 @@ target_sources(core_scheduler
     job_diff.hpp pass.hpp preemption.hpp property_use.hpp reconcile.hpp reschedule.hpp rollout.hpp scheduler.hpp selector.hpp spread.hpp
     batch_work.hpp canaries.hpp claims.hpp follow_ups.hpp instances.hpp progress.hpp repair.hpp repair_versions.hpp update_rule.hpp updates.hpp
     handovers.hpp own_allocs.hpp pacing.hpp plan_checks.hpp roster.hpp roster_policy.hpp absences.hpp spread_moves.hpp
-    in_service.hpp late_update.hpp node_view.hpp system_survey.hpp version.hpp volumes.hpp
+    in_service.hpp late_update.hpp metric_keys.hpp node_view.hpp system_survey.hpp version.hpp volumes.hpp
     disruption.hpp scale_in.hpp sticky_volumes.hpp)
 target_link_libraries(core_scheduler PUBLIC core_state PRIVATE PkgConfig::re2 fmt::fmt)

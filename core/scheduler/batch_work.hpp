@@ -3,11 +3,12 @@
 
 #include "core/model/allocation.hpp"
 #include "core/model/node.hpp"
+#include "core/model/node_events.hpp"
 
 namespace core::scheduler {
 
 /// The `message` in the drain metadata when a client drains its own node on shutdown.
-inline constexpr const char* leave_drain_message = "shutting down";
+inline constexpr const char* leave_drain_message = model::node_event::leave_drain_message;
 
 /// Whether batch allocations leaving this node are stopped permanently, because an operator's drain reached its
 /// deadline. If the agent is only shutting down, they run elsewhere.

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "core/scheduler/metric_keys.hpp"
+
 namespace core::scheduler {
 namespace {
 
@@ -35,16 +37,17 @@ void Distinct::take(Cluster& cluster, const std::vector<model::Constraint>& cons
 }
 
 std::string Distinct::refuses(const model::TaskGroup& group, SlotIndex slot, std::uint32_t group_allocs) {
-  if (job_hosts_ && cluster_->job_allocs(slot) > 0) return "distinct_hosts";
-  if (group_allocs > 0 && std::ranges::find(group_hosts_, group.name) != group_hosts_.end()) return "distinct_hosts";
+  if (job_hosts_ && cluster_->job_allocs(slot) > 0) return metric_key::distinct_hosts;
+  if (group_allocs > 0 && std::ranges::find(group_hosts_, group.name) != group_hosts_.end())
+    return metric_key::distinct_hosts;
   for (Property& property : properties_) {
     if (!property.group.empty() && property.group != group.name) continue;
     const ValueId value = property.use.value_of(slot);
     if (value == no_value) return fmt::format("missing property \"{}\"", property.use.attribute());
     const std::int64_t used = property.use.used(value);
     if (used >= property.allowed)
-      return fmt::format("distinct_property: {}={} used by {} allocs", property.use.attribute(),
-                         property.use.name_of(value), used);
+      return metric_key::distinct_property.with(
+          fmt::format("{}={} used by {} allocs", property.use.attribute(), property.use.name_of(value), used));
   }
   return {};
 }

@@ -6,11 +6,10 @@
 
 #include "core/model/connect.hpp"
 #include "core/model/consul_wish.hpp"
+#include "core/scheduler/metric_keys.hpp"
 
 namespace core::scheduler {
 namespace {
-
-constexpr std::string_view missing_volumes = "missing compatible host volumes";
 
 /// Compiles those that look at properties; says whether one of them escapes the class.
 bool compile(const std::vector<model::Constraint>& from, std::vector<CompiledConstraint>& into,
@@ -64,8 +63,9 @@ GroupRules::GroupRules(const model::TaskGroup& group, bool has_consul) : devices
   for (const auto* ports : {&network.reserved_ports, &network.dynamic_ports}) {
     for (const model::Port& port : *ports) {
       if (port.host_network.empty() || port.host_network == "default") continue;
-      host_networks_.emplace_back(Target(port.host_network), fmt::format("missing host network \"{}\" for port \"{}\"",
-                                                                         port.host_network, port.label));
+      host_networks_.emplace_back(
+          Target(port.host_network),
+          metric_key::missing_host_network.with(fmt::format(R"("{}" for port "{}")", port.host_network, port.label)));
     }
   }
 }
@@ -95,13 +95,13 @@ bool GroupRules::lacks_driver(const model::Node& node) const {
 }
 
 std::string_view GroupRules::refuses(const model::Node& node) const {
-  if (lacks_driver(node)) return "missing drivers";
+  if (lacks_driver(node)) return metric_key::missing_drivers;
   return first_unmet(constraints_, node);
 }
 
 std::string_view GroupRules::misses(const model::Node& node) const {
-  if (lacks_volume(node)) return missing_volumes;
-  if (lacks_network(node)) return "missing network";
+  if (lacks_volume(node)) return metric_key::missing_host_volumes;
+  if (lacks_network(node)) return metric_key::missing_network;
   for (const auto& [target, missing] : host_networks_) {
     const std::optional<std::string_view> name = target.resolve(node);
     const bool found = std::ranges::any_of(node.node_resources.node_networks, [&](const model::NodeNetwork& network) {

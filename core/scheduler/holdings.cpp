@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "core/scheduler/constraint.hpp"
+#include "core/scheduler/metric_keys.hpp"
 
 namespace core::scheduler {
 namespace {
@@ -199,13 +200,13 @@ std::optional<std::string> Holdings::refuses(const model::TaskGroup& group) cons
     for (const model::Port& port : ask->reserved_ports) {
       const std::string_view address = free_address_for(port, wanted);
       if (address.empty() && address_of(port.host_network).empty())
-        return fmt::format("network: no addresses available for {} network", port.host_network);
-      if (address.empty()) return fmt::format("network: reserved port collision {}={}", port.label, port.value);
+        return metric_key::no_address.with(port.host_network);
+      if (address.empty()) return metric_key::static_port.with(fmt::format("{}={}", port.label, port.value));
       wanted.emplace(port.value, address);
     }
     for (const model::Port& port : ask->dynamic_ports) {
       const std::string_view address = address_of(port.host_network);
-      if (address.empty()) return fmt::format("network: no addresses available for {} network", port.host_network);
+      if (address.empty()) return metric_key::no_address.with(port.host_network);
       ++dynamic_by_address[address];
     }
     dynamic_ports += static_cast<std::int64_t>(ask->dynamic_ports.size());
@@ -221,7 +222,7 @@ std::optional<std::string> Holdings::refuses(const model::TaskGroup& group) cons
     const model::NodeResources& range = node_->node_resources;
     for (std::int32_t port = range.min_dynamic_port; port <= range.max_dynamic_port && missing > 0; ++port)
       if (!reserved(address, port) && !held(address, port) && !wanted.contains({port, address})) --missing;
-    if (missing > 0) return "network: dynamic port selection failed";
+    if (missing > 0) return metric_key::no_dynamic_port;
   }
   return std::nullopt;
 }

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "core/model/volume_capability.hpp"
+#include "core/scheduler/metric_keys.hpp"
 
 namespace core::scheduler {
 namespace {
@@ -48,17 +49,16 @@ std::vector<VolumePlan::User> VolumePlan::users_on(const std::string& node_id, c
 }
 
 std::string VolumePlan::refuses(const model::Node& node, const Stopped& stopped) {
-  constexpr const char* incompatible = "missing compatible host volumes";
   for (const auto& [name, request] : wanted_.host)
-    if (!has_host_volume(node, name, *request)) return incompatible;
+    if (!has_host_volume(node, name, *request)) return metric_key::missing_host_volumes;
   std::vector<User> users = users_on(node.id, stopped);
   for (const User& user : users)
-    if (model::writers_conflict(node, wanted_.host, user.host)) return incompatible;
+    if (model::writers_conflict(node, wanted_.host, user.host)) return metric_key::missing_host_volumes;
 
   users.push_back(wanted_);
   for (const auto& [id, request] : wanted_.csi) {
     const auto volume = snapshot_->row<state::CsiVolumes>(state::pair_key(job_namespace_, id));
-    if (volume == nullptr) return "missing CSI volume(s) " + id;
+    if (volume == nullptr) return metric_key::missing_csi_volume.with(id);
     if (std::string why = refuses_attachment(node, *volume, users); !why.empty()) return why;
     if (std::string why = refuses_claim(*volume, *request); !why.empty()) return why;
   }
@@ -77,10 +77,12 @@ bool VolumePlan::has_host_volume(const model::Node& node, const std::string& nam
 
 std::string VolumePlan::refuses_attachment(const model::Node& node, const model::CsiVolume& volume,
                                            const std::vector<User>& users) const {
+  const auto its_plugin = [&](std::string_view trouble) {
+    return metric_key::csi_plugin.with(fmt::format("{} {} client {}", volume.plugin_id, trouble, node.id));
+  };
   const auto plugin = node.csi_node_plugins.find(volume.plugin_id);
-  if (plugin == node.csi_node_plugins.end() || !plugin->second.node_info)
-    return fmt::format("CSI plugin {} is missing from client {}", volume.plugin_id, node.id);
-  if (!plugin->second.healthy) return fmt::format("CSI plugin {} is unhealthy on client {}", volume.plugin_id, node.id);
+  if (plugin == node.csi_node_plugins.end() || !plugin->second.node_info) return its_plugin("is missing from");
+  if (!plugin->second.healthy) return its_plugin("is unhealthy on");
 
   std::set<std::string> attached;
   for (const User& user : users)
@@ -90,7 +92,7 @@ std::string VolumePlan::refuses_attachment(const model::Node& node, const model:
       if (other != nullptr && other->plugin_id == volume.plugin_id) attached.insert(std::move(key));
     }
   if (std::ssize(attached) > plugin->second.node_info->max_volumes)
-    return fmt::format("CSI plugin {} has the maximum number of volumes on client {}", volume.plugin_id, node.id);
+    return its_plugin("has the maximum number of volumes on");
   return is_in_reach(volume, *plugin->second.node_info) ? "" : "did not meet topology requirement";
 }
 
@@ -104,10 +106,10 @@ std::string VolumePlan::refuses_claim(const model::CsiVolume& volume, const mode
     return (holder == nullptr || !is_own(*holder)) && model::claims_conflict(volume, wanted, entry.second);
   });
   if (request.read_only && (!is_schedulable || is_taken))
-    return fmt::format("CSI volume {} is unschedulable or has exhausted its available reader claims", volume.id);
+    return metric_key::csi_volume.with(volume.id + " is unschedulable or has exhausted its available reader claims");
   if (!request.read_only && (!is_schedulable || !model::is_writable(volume)))
-    return fmt::format("CSI volume {} is unschedulable or is read-only", volume.id);
-  return is_taken ? fmt::format("CSI volume {} has exhausted its available writer claims", volume.id) : "";
+    return metric_key::csi_volume.with(volume.id + " is unschedulable or is read-only");
+  return is_taken ? metric_key::csi_volume.with(volume.id + " has exhausted its available writer claims") : "";
 }
 
 bool VolumePlan::has_plugins(const model::TaskGroup& group, const model::Node& node) const {

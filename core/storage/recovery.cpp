@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "core/base/check.hpp"
+#include "core/base/log_lines.hpp"
 #include "core/storage/crc32c.hpp"
 #include "core/storage/frame.hpp"
 #include "core/storage/wal.hpp"
@@ -196,8 +197,7 @@ Wal::Read Wal::judge_tail(Reading& reading, const world::FileContents& file, boo
   const bool torn = header ? lacks_a_sector(bytes, at, at + frame_header_size + header->body_length)
                            : all_zero(tail.substr(0, frame_header_size));
   if (!torn) return damaged("a frame is damaged, and the damage is not a torn write");
-  reading.notes.push_back(
-      fmt::format("truncating {} at offset {} to remove a torn, unacknowledged write", file.name, at));
+  reading.notes.push_back(log_line::torn_write.with(fmt::format("{} at offset {}", file.name, at)));
   const std::string name = path(reading.segment);
   reading.repairs.push_back(world::Truncate{name, at});
   reading.repairs.push_back(world::Preallocate{name, std::max(config_.segment_bytes, at)});

@@ -130,7 +130,7 @@ class Lexer {
       tokens_.push_back({TokenKind::right_delimiter, at_, line_, std::string(right_)});
       return leave_action();
     }
-    if (ended()) return fail("unclosed action");
+    if (ended()) return fail(unclosed_action);
     if (is_blank(peek())) {
       while (!ended() && is_blank(peek()) && !trims_right()) ++at_;
       return emit(TokenKind::space);

@@ -8,6 +8,9 @@
 
 namespace core::templates {
 
+/// The one error that says by itself that it is in an action.
+inline constexpr const char* unclosed_action = "unclosed action";
+
 enum class TokenKind {
   error,  // `text` is the message; only end_of_file follows
   end_of_file,

@@ -73,7 +73,7 @@ class Parser {
     if (token.kind != TokenKind::error) return fail(fmt::format("unexpected {} in {}", describe(token), context));
     std::string started;
     if (action_line_ != 0 && action_line_ != token.line) {
-      const auto* in_action = token.text.ends_with(" action") ? "" : " in action";
+      const auto* in_action = token.text == unclosed_action ? "" : " in action";
       started = fmt::format("{} started at {}:{}", in_action, source_.name, action_line_);
     }
     fail(token.text + started);

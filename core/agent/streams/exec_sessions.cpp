@@ -11,6 +11,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/base/base64.hpp"
+#include "core/base/log_lines.hpp"
 #include "core/base/utf8.hpp"
 #include "core/describe/loose_json.hpp"
 
@@ -106,8 +107,7 @@ void ExecSessions::on(Turn& turn, const world::SessionOutput& output) {
 void ExecSessions::on(Turn& turn, const world::SessionEnded& ended) {
   const auto session = sessions_.extract(ended.session);
   if (session.empty()) return;
-  turn.log(world::LogLevel::info, "client", "task exec session ended",
-           {{"exec_id", std::to_string(ended.session.value)}});
+  turn.log(world::LogLevel::info, "client", log_line::exec_ended, {{"exec_id", std::to_string(ended.session.value)}});
   const Caller& caller = session.mapped();
   if (!ended.error.empty()) return replies_.stream(turn, caller, closing(close_internal_error, ended.error), false);
   const json::object message{{"exited", true}, {"result", json::object{{"exit_code", ended.exit_code}}}};
@@ -124,7 +124,7 @@ void ExecSessions::on(Turn& turn, const CallersLeft& left) {
 
 void ExecSessions::close(Turn& turn, world::SessionId id) {
   if (sessions_.erase(id) == 0) return;
-  turn.log(world::LogLevel::info, "client", "task exec session ended",
+  turn.log(world::LogLevel::info, "client", log_line::exec_ended,
            {{"exec_id", std::to_string(id.value)}, {"reason", "its connection was closed"}});
   client_.feed(turn, world::CloseSession{id});
 }

@@ -6,6 +6,7 @@
 #include "core/api/allocs/alloc_health.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
+#include "core/model/node_events.hpp"
 #include "core/server/leader/node_leave.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/state/arrivals.hpp"
@@ -125,8 +126,8 @@ Outcome node_eligibility(Call& call) {
       .node_id = node->id, .eligibility = eligibility, .event = std::nullopt, .evals = {}, .time = call.now.wall};
   // The event keeps a node that has left from becoming eligible again when it returns.
   if (node->scheduling_eligibility != eligibility || server::has_left(*node)) {
-    command.event =
-        model::NodeEvent{fmt::format("Node marked as {} for scheduling", *wanted), "Cluster", {}, call.now.wall, 0};
+    const char* const message = eligible ? model::node_event::marked_eligible : model::node_event::marked_ineligible;
+    command.event = model::NodeEvent{message, "Cluster", {}, call.now.wall, 0};
     // There is room now for what had none.
     if (eligible)
       command.evals =

@@ -8,6 +8,7 @@
 #include "core/client/node/drivers.hpp"
 #include "core/client/services/check_address.hpp"
 #include "core/client/task/interpolation.hpp"
+#include "core/model/event_reason.hpp"
 
 namespace core::client {
 
@@ -47,10 +48,10 @@ void AllocTasks::leave_lost_network(Turn& turn, bool at_once) {
     return entry.second.waits_to_prepare() || may_start(entry.second, false);
   };
   if (!at_once && std::ranges::none_of(tasks_, needs_it)) return;
+  const model::TaskEvent why = task_event::restart_signaled(model::event_text(model::EventReason::network_lost));
   for (auto& [name, task] : tasks_)
     if (task.is_running() && task.runner().awaited() == TaskRunner::Awaited::nothing)
-      task.feed(turn, TaskRunner::RestartRequested{.event = task_event::restart_signaled("The group network was lost"),
-                                                   .no_shutdown_delay = true});
+      task.feed(turn, TaskRunner::RestartRequested{.event = why, .no_shutdown_delay = true});
 }
 
 bool AllocTasks::start_next(Turn& turn, bool is_stopping) {

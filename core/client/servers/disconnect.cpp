@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/log_lines.hpp"
+
 namespace core::client {
 namespace {
 
@@ -53,8 +55,7 @@ void Disconnect::wake(Turn& turn) {
       limits_.erase(id);
       AllocRunner* const runner = allocs_.find(id);
       if (runner == nullptr || !runner->longest_disconnect()) continue;  // its notice is still queued
-      turn.log(world::LogLevel::warn, "stopping allocation: no server contact within stop_on_client_after",
-               {{"alloc_id", id}});
+      turn.log(world::LogLevel::warn, log_line::stopped_for_silence, {{"alloc_id", id}});
       runner->stop_for_disconnect(turn);
     }
   if (!has_limits || !due_to_persist_.is_set() || !store_.keeps() || calls_.has_open()) return;

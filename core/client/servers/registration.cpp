@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "core/wire/rpc/refusals.hpp"
+
 namespace core::client {
 namespace {
 
@@ -125,10 +127,9 @@ void Registration::answered(Turn& turn, const wire::rpc::NodeHeard& heard) {
 void Registration::failed(Turn& turn, const CallFailure& failure) {
   if (failure.code == wire::rpc::FailureCode::second_agent) return turn.tell(NodeIdsInUse{});
   // Log Nomad's error text, which scripts match, and put the reason in a separate field.
-  constexpr std::string_view denied = "Permission denied: ";
-  if (failure.message.starts_with(denied))
+  if (const auto reason = wire::rpc::refusal::not_introduced.subject_in(failure.message))
     turn.log(world::LogLevel::error, "error registering",
-             {{"error", "rpc error: Permission denied"}, {"reason", failure.message.substr(denied.size())}});
+             {{"error", "rpc error: Permission denied"}, {"reason", std::string(*reason)}});
   else
     turn.log(world::LogLevel::error, "error registering", {{"error", failure.message}});
   register_at_ = turn.now.instant + link_.retry_delay(turn, failure, retry);

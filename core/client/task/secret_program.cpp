@@ -1,5 +1,6 @@
 #include "core/client/task/secret_program.hpp"
 #include "core/describe/loose_json.hpp"
+#include "core/model/event_reason.hpp"
 
 #include <algorithm>
 #include <cctype>
@@ -93,7 +94,8 @@ std::expected<std::string, std::string> read_secret_fingerprint(const world::Pro
 std::expected<SecretItems, std::string> read_fetched_secret(const world::ProgramRan& ran, const std::string& provider,
                                                             const std::string& secret) {
   const auto failed = [&](std::string_view why) {
-    return std::unexpected(fmt::format("failed executing plugin \"{}\" for secret \"{}\": {}", provider, secret, why));
+    return std::unexpected(
+        model::provider_failed.with(fmt::format(R"("{}" for secret "{}": {})", provider, secret, why)));
   };
   const auto answer = provider_answer(ran);
   if (!answer) return failed(answer.error());

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/log_lines.hpp"
+
 namespace core::server {
 namespace {
 
@@ -150,13 +152,12 @@ void RaftMetrics::on_leadership(const raft::LeadershipChanged& change) {
   for (auto& [id, peer] : peers_) peer.sending.reset();
 }
 
-// Raft tells of its timeouts in the words of hashicorp/raft.
 void RaftMetrics::on_note(const raft::Note& note) {
-  if (note.text == "heartbeat timeout reached, starting election") ++heartbeat_timeout_;
-  if (note.text == "failed to contact quorum of nodes, stepping down") ++leader_lease_timeout_;
-  if (note.text == "the disk is not responding, stepping down") ++disk_stalls_;
-  if (note.text.starts_with("refusing a malformed ") || note.text == "ignoring an invalid Raft message" ||
-      note.text == "refusing to replace a committed entry")
+  if (note.text == log_line::heartbeat_timeout) ++heartbeat_timeout_;
+  if (note.text == log_line::quorum_missed) ++leader_lease_timeout_;
+  if (note.text == log_line::disk_stalled) ++disk_stalls_;
+  if (note.text == log_line::malformed_entries || note.text == log_line::malformed_snapshot ||
+      note.text == log_line::invalid_message || note.text == log_line::committed_entry_kept)
     ++refused_messages_;
 }
 

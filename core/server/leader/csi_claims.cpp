@@ -5,6 +5,7 @@
 #include "core/model/volume_use.hpp"
 #include "core/state/csi_plugins.hpp"
 #include "core/wire/csi/csi.hpp"
+#include "core/wire/rpc/refusals.hpp"
 
 namespace core::server {
 namespace {
@@ -70,11 +71,11 @@ void CsiClaims::serve(Now now, const Caller& caller, const wire::rpc::CsiClaimWa
   const auto alloc = state.alloc(body.alloc_id);
   if (alloc == nullptr || alloc->node_id != node->id) return deny("Unknown allocation");
   const auto volume = state.row<state::CsiVolumes>(state::pair_key(alloc->namespace_, body.volume_id));
-  if (volume == nullptr) return deny("volume not found: " + body.volume_id);
+  if (volume == nullptr) return deny(wire::rpc::refusal::unknown_volume.with(body.volume_id));
 
   const auto held = volume->claims.find(alloc->id);
   if (held == volume->claims.end() ? alloc->terminal() : is_claim_over(state, held->second))
-    return deny("the allocation has been stopped");
+    return deny(wire::rpc::refusal::alloc_stopped);
   if (held == volume->claims.end()) {
     auto claim = new_claim(state, *volume, *node, *alloc);
     if (!claim) return deny(claim.error());

@@ -3,6 +3,7 @@
 #include <map>
 #include <set>
 
+#include "core/model/node_events.hpp"
 #include "core/model/serving.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/scheduler/batch_work.hpp"
@@ -159,7 +160,7 @@ Decision Drains::decide_node(Now now, const std::string& id) const {
   if (waits && is_late && is_silent) return {.again = now.instant + gathering_window};
   if (waits) return {.waits = true, .alarm = is_late ? WallTime{} : node->drain_strategy->force_deadline};
   state::DrainNode command{.node_id = id, .drain = std::nullopt, .complete = true, .meta = {}};
-  command.event = model::NodeEvent{"Node drain complete", "Drain", {}, now.wall, 0};
+  command.event = model::NodeEvent{model::node_event::drain_complete, "Drain", {}, now.wall, 0};
   if (is_late) command.event->details["deadline_reached"] = "true";
   command.time = now.wall;
   return {.commands = {std::move(command)},

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "core/model/node_events.hpp"
 #include "core/scheduler/batch_work.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 
@@ -19,15 +20,20 @@ std::string leave_detail(const model::NodeEvent& event, const char* name) {
   return found == event.details.end() ? "" : found->second;
 }
 
+bool decides_eligibility(const model::NodeEvent& event) {
+  namespace message = model::node_event;
+  if (event.subsystem == "Drain") return event.message != message::drain_complete;
+  return event.message == message::marked_eligible || event.message == message::marked_ineligible ||
+         event.message == message::too_many_rejections;
+}
+
 // Returns the node's "Node is leaving" event if that leave can still be reverted, or else null. A leave recorded by an
 // earlier release cannot be reverted, because its event lacks the node's previous state.
 const model::NodeEvent* open_leave(const model::Node& node) {
   if (node.scheduling_eligibility == model::Eligibility::eligible) return nullptr;
   for (auto event = node.events.rbegin(); event != node.events.rend(); ++event) {
     if (event->message == leaving_message) return leave_detail(*event, before_detail).empty() ? nullptr : &*event;
-    const bool decides = event->message.starts_with("Node marked as") ||
-                         (event->subsystem == "Drain" && event->message != "Node drain complete");
-    if (decides) return nullptr;
+    if (decides_eligibility(*event)) return nullptr;
   }
   return nullptr;
 }

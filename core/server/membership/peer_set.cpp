@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/base/log_lines.hpp"
 #include "core/describe/hash.hpp"
 #include "core/server/leader/leader_role.hpp"
 #include "core/trust/authority.hpp"
@@ -212,7 +213,7 @@ void PeerSet::look_at_servers(Now now, Effects& effects) {
   const std::string& id = promoted != nullptr ? promoted->id : base::get<raft::RemoveServer>(*change).id;
   const raft::Server* peer = replica_.peers().find(id);
   log(effects, world::LogLevel::info, "nomad.autopilot",
-      promoted != nullptr ? "Promoting server" : "removing dead server",
+      promoted != nullptr ? log_line::server_promoted : log_line::dead_server_removed,
       {{"id", id}, {"address", peer != nullptr ? peer->address : ""}});
   this->change(now, *change, effects);
 }

@@ -1,4 +1,5 @@
 #include "core/server/start/cluster_identity.hpp"
+#include "core/base/log_lines.hpp"
 #include "core/trust/authority.hpp"
 
 #include <algorithm>
@@ -43,15 +44,11 @@ void ClusterIdentity::on(Turn& turn, const MembersChanged&) {
     if (!member.alive() || !is_stranger(member)) {
       strangers_.erase(id);
     } else if (strangers_.insert(id).second) {
-      turn.log(
-          world::LogLevel::error, "nomad",
-          "a server of another cluster has joined this region's gossip pool. The clusters exchange no state, and both "
-          "keep their jobs. To add that server to this cluster, stop it, move its `server` directory away and restart "
-          "it. To keep the clusters separate, correct the join addresses on that server or this one",
-          {{"server", member.name},
-           {"address", member.rpc.text()},
-           {"its_cluster", member.cluster},
-           {"cluster", replica_.cluster()}});
+      turn.log(world::LogLevel::error, "nomad", log_line::foreign_server,
+               {{"server", member.name},
+                {"address", member.rpc.text()},
+                {"its_cluster", member.cluster},
+                {"cluster", replica_.cluster()}});
     }
   }
 }

@@ -8,6 +8,7 @@
 
 #include "core/client/task/task_event.hpp"
 #include "core/describe/compare.hpp"
+#include "core/model/event_reason.hpp"
 
 namespace core::client {
 namespace {
@@ -30,7 +31,8 @@ void change_script_ran(StepTurn& turn, const model::ChangeScript& script, const 
                         answer.exit_code))});
   // If the task has exited, the script died with it, and the restart policy applies instead.
   if (script.fail_on_error && turn.is_running)
-    turn.news.emplace_back(FailWanted{task_event::killing_failed("Template script failed, task is being killed")});
+    turn.news.emplace_back(
+        FailWanted{task_event::killing_failed(model::event_text(model::EventReason::template_script_failed))});
 }
 
 }  // namespace

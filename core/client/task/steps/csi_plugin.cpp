@@ -9,6 +9,7 @@
 #include "core/client/volumes/volumes.hpp"
 #include "core/describe/hash.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/event_reason.hpp"
 #include "core/wire/csi/csi.hpp"
 
 namespace core::client {
@@ -181,10 +182,8 @@ class CsiPluginStep final : public Step {
   void give_up(StepTurn& turn, const std::string& error) const {
     turn.news.emplace_back(StepNoted{health_event("CSI plugin failed probe: " + error)});
     const std::string timeout = describe::duration_text(turn.place.task.csi_plugin_config->health_timeout);
-    turn.news.emplace_back(
-        RestartWanted{task_event::restart_signaled(fmt::format(
-                          "CSI plugin did not become healthy before configured {} health timeout", timeout)),
-                      true});
+    turn.news.emplace_back(RestartWanted{
+        task_event::restart_signaled(model::event_text(model::EventReason::plugin_unhealthy, timeout)), true});
   }
 
   model::TaskEvent health_event(const std::string& error) const {

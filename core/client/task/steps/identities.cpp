@@ -13,6 +13,7 @@
 
 #include "core/client/task/steps/file_writer.hpp"
 #include "core/client/task/task_event.hpp"
+#include "core/model/event_reason.hpp"
 
 namespace core::client {
 namespace {
@@ -156,7 +157,7 @@ class Identities final : public Step {
     for_each_identity(turn.place.task, [&](const model::WorkloadIdentity& identity) {
       const std::string name = name_of(identity);
       if (changed_.erase(name) == 0) return;
-      const std::string why = fmt::format("Identity[{}]: new token acquired", name);
+      const std::string why = model::event_text(model::EventReason::identity_changed, name);
       if (identity.change_mode == "restart") turn.news.emplace_back(RestartWanted{task_event::restart_signaled(why)});
       if (identity.change_mode == "signal")
         turn.news.emplace_back(

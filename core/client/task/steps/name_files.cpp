@@ -13,6 +13,7 @@
 #include "core/client/task/interpolation.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/describe/hash.hpp"
+#include "core/model/event_reason.hpp"
 
 namespace core::client {
 namespace {
@@ -99,7 +100,8 @@ class NameFiles final : public Step {
     if (host_server_.empty() || own.empty() || own == host_server_ || dns_address(own, 0).is_loopback() ||
         turn.place.alloc.job->is_batch())
       return;
-    turn.news.emplace_back(RestartWanted{task_event::restart_signaled("The DNS server has moved to " + own)});
+    turn.news.emplace_back(
+        RestartWanted{task_event::restart_signaled(model::event_text(model::EventReason::name_server_moved, own))});
   }
 
   // The file name is a hash of the contents. Tasks with identical contents share one file and see each other's edits,

@@ -11,6 +11,7 @@
 
 #include "core/base/text.hpp"
 #include "core/client/task/task_event.hpp"
+#include "core/model/event_reason.hpp"
 #include "core/template/vault_records.hpp"
 #include "core/vault/secrets.hpp"
 
@@ -146,7 +147,8 @@ void VaultSource::answered(StepTurn& turn, const world::HttpAnswered& got) {
   constexpr std::uint16_t denied = 403;
   if (heard && heard->failure && heard->failure->status == denied && !turn.place.task.vault) {
     turn.news.emplace_back(FailWanted{task_event::killing_failed(
-        fmt::format("Template failed: {} needs a vault block in the job file", name_of(heard->question)))});
+        model::event_text(model::EventReason::template_failed,
+                          fmt::format("{} needs a vault block in the job file", name_of(heard->question))))});
     return;
   }
   if (heard && heard->failure)

@@ -18,6 +18,7 @@
 #include "core/client/task/steps/template_rendering.hpp"
 #include "core/client/task/steps/template_state.hpp"
 #include "core/client/task/task_event.hpp"
+#include "core/model/event_reason.hpp"
 #include "core/template/template.hpp"
 
 namespace core::client {
@@ -411,7 +412,8 @@ class Templates final : public Step {
     for (One& one : all_)
       if (one.state.is_pending() && signals.contains(signal_of(one.spec(turn)))) one.state.acted();
     for (const std::string& signal : signals)
-      turn.news.emplace_back(SignalWanted{signal, task_event::signaling(signal, "Template re-rendered")});
+      turn.news.emplace_back(
+          SignalWanted{signal, task_event::signaling(signal, model::event_text(model::EventReason::template_signal))});
     for (One* const one : scripted) {
       one->state.acted();
       scripts_.run(turn, *one->spec(turn).change_script);
@@ -431,7 +433,7 @@ class Templates final : public Step {
     scripts_.cancel();
     for (One& one : all_) one.state.acting();
     turn.news.emplace_back(
-        RestartWanted{task_event::restart_signaled("Template with change_mode restart re-rendered")});
+        RestartWanted{task_event::restart_signaled(model::event_text(model::EventReason::template_restart))});
   }
 
   void note_missing(const StepTurn& turn, One& one, std::vector<templates::Dependency> missing) {
@@ -459,9 +461,10 @@ class Templates final : public Step {
   void fail(StepTurn& turn, const std::string& why, bool may_pass = false) {
     const bool waited = task_waits_;
     stop(turn);
-    auto event = task_event::killing_failed("Template failed: " + why);
+    const std::string text = model::event_text(model::EventReason::template_failed, why);
+    auto event = task_event::killing_failed(text);
     if (waited && may_pass)
-      turn.news.emplace_back(StepFailed{task_event::setup_failure("Template failed: " + why, false), true});
+      turn.news.emplace_back(StepFailed{task_event::setup_failure(text, false), true});
     else if (waited)
       turn.news.emplace_back(StepFailed{std::move(event), false});
     else

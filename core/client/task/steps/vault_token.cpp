@@ -8,6 +8,7 @@
 
 #include "core/client/task/steps/file_writer.hpp"
 #include "core/client/task/task_event.hpp"
+#include "core/model/event_reason.hpp"
 #include "core/vault/session.hpp"
 
 namespace core::client {
@@ -172,7 +173,7 @@ class VaultToken final : public Step {
     }
     if (!std::exchange(is_replacement_, false)) return;
     const model::Vault& wish = vault_block_of(turn);
-    const std::string why = "Vault: new Vault token acquired";
+    const std::string why = model::event_text(model::EventReason::vault_token_changed);
     if (wish.change_mode == "restart")
       turn.news.emplace_back(RestartWanted{task_event::restart_signaled(why)});
     else if (wish.change_mode == "signal")
@@ -196,7 +197,7 @@ class VaultToken final : public Step {
   void fail(StepTurn& turn, const std::string& why) {
     const bool waited = waits_ || !is_open_;
     stop(turn);
-    auto event = task_event::killing_failed("Vault: " + why);
+    auto event = task_event::killing_failed(model::event_text(model::EventReason::vault_failed, why));
     if (waited)
       turn.news.emplace_back(StepFailed{std::move(event), false});
     else

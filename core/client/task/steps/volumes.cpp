@@ -7,7 +7,9 @@
 #include "core/client/task/interpolation.hpp"
 #include "core/client/task/task_event.hpp"
 #include "core/client/volumes/volumes.hpp"
+#include "core/model/event_reason.hpp"
 #include "core/model/volume_use.hpp"
+#include "core/wire/rpc/refusals.hpp"
 
 namespace core::client {
 namespace {
@@ -16,8 +18,8 @@ namespace {
 // ended.
 bool is_refused_for_good(const TaskPlace& place, const std::string& problem) {
   return place.task.lifecycle && place.task.lifecycle->hook == "poststop" &&
-         (problem.contains("the allocation has been stopped") ||
-          (place.alloc.terminal() && problem.contains("volume not found")));
+         (problem == wire::rpc::refusal::alloc_stopped ||
+          (place.alloc.terminal() && wire::rpc::refusal::unknown_volume.matches(problem)));
 }
 
 class VolumesStep final : public Step {
@@ -58,8 +60,8 @@ class VolumesStep final : public Step {
       csi_paths_[id] = status.path;
       if (!status.path.empty()) continue;
       if (!status.problem.empty() && std::exchange(told_, status.problem) != status.problem)
-        turn.news.emplace_back(StepNoted{
-            task_event::of_source("CSI Volume", fmt::format("Waiting for volume {}: {}", id, status.problem))});
+        turn.news.emplace_back(StepNoted{task_event::of_source(
+            "CSI Volume", model::event_text(model::EventReason::volume_awaited, id + ": " + status.problem))});
       waits_ = true;
       break;
     }

@@ -4,6 +4,9 @@
 
 #include <fmt/format.h>
 
+#include "core/base/log_lines.hpp"
+#include "core/model/broken_plan.hpp"
+#include "core/model/node_events.hpp"
 #include "core/scheduler/applier.hpp"
 #include "core/scheduler/plan_checks.hpp"
 #include "core/scheduler/scheduler.hpp"
@@ -259,8 +262,7 @@ void Scheduling::give_up(Now now, const std::string& node_id, Effects& effects) 
   if (node == nullptr || node->scheduling_eligibility == model::Eligibility::ineligible) return;
   log(effects, world::LogLevel::warn, "nomad", "too many plan rejections for a node: marking it ineligible",
       {{"node_id", node_id}});
-  model::NodeEvent event{
-      "Node marked as ineligible for scheduling due to multiple plan rejections", "Scheduler", {}, now.wall, 0};
+  model::NodeEvent event{model::node_event::too_many_rejections, "Scheduler", {}, now.wall, 0};
   leader_.propose(now,
                   state::UpdateNodeEligibility{node_id, model::Eligibility::ineligible, std::move(event), {}, now.wall},
                   {}, effects);
@@ -286,7 +288,7 @@ void Scheduling::apply_next_plan(Now now, Effects& effects) {
     model::PlanResult result = scheduler::evaluate_plan(leader_.state(), plan, &rejections);
     leader_.count("nomad.plan.node_rejected", rejections.size());
     for (const scheduler::Rejection& one : rejections) {
-      log(effects, world::LogLevel::info, "nomad", "plan for node rejected",
+      log(effects, world::LogLevel::info, "nomad", log_line::plan_rejected,
           {{"node_id", one.node_id},
            {"reason", one.reason},
            {"eval_id", plan.eval_id},
@@ -295,9 +297,9 @@ void Scheduling::apply_next_plan(Now now, Effects& effects) {
     }
     const bool refused = result.refresh_index != 0 && (plan.all_at_once || result.rejected_nodes.empty());
     if (const std::string broken = scheduler::broken_invariant(leader_.state(), result); !broken.empty()) {
-      log(effects, world::LogLevel::error, "nomad", "internal error: plan refused",
+      log(effects, world::LogLevel::error, "nomad", log_line::plan_broken,
           {{"eval_id", plan.eval_id}, {"error", broken}});
-      finish(now, run, with_retry(now, found->second.delivery.eval, "internal error: " + broken), effects);
+      finish(now, run, with_retry(now, found->second.delivery.eval, model::broken_plan.with(broken)), effects);
       continue;
     }
     // One log entry holds so many; the scheduler looks again for the rest.
