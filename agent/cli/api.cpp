@@ -8,6 +8,7 @@
 
 #include "agent/cli/connections/server_list.hpp"
 #include "agent/cli/output/columns.hpp"
+#include "agent/cli/web_client.hpp"
 #include "core/describe/json.hpp"
 
 namespace agent::cli {
@@ -106,7 +107,8 @@ std::string Api::address_for(std::string_view target) const {
 }
 
 std::expected<io_real::net::http::HttpAnswer, std::string> Api::send(io_real::net::http::HttpCall& http) const {
-  if (servers() == nullptr) return io_.http(http);
+  if (servers() == nullptr) return web_request(io_, http, options_.is_direct);
+  const std::string first_url = http.url;
   bool has_passed_bytes = false;
   const auto on_chunk = http.on_chunk;
   if (on_chunk)
@@ -114,16 +116,16 @@ std::expected<io_real::net::http::HttpAnswer, std::string> Api::send(io_real::ne
       has_passed_bytes = true;
       return on_chunk(bytes);
     };
-  auto answer = io_.http(http);
+  auto answer = web_request(io_, http, options_.is_direct);
   http.on_chunk = on_chunk;
   servers()->note_result(io_, answer && answer->status < 500);
   // A call with a time limit has used it up.
   if (answer || http.method != "GET" || has_passed_bytes || http.timeout != core::Duration{}) return answer;
-  const std::string target = http.url.substr(http.url.find('/', sizeof "https://"));
+  const std::string target = first_url.substr(first_url.find('/', sizeof "https://"));
   std::string elsewhere = address_for(target) + target;
-  if (elsewhere == http.url) return answer;
+  if (elsewhere == first_url) return answer;
   http.url = std::move(elsewhere);
-  return io_.http(http);
+  return web_request(io_, http, options_.is_direct);
 }
 
 std::string Api::url_of(std::string_view path, const Query& query) const {
@@ -156,11 +158,15 @@ io_real::net::http::HttpCall Api::by_hand(std::string method, std::string url) c
   out.headers = credentials();
   out.tls = options_.tls;
   out.timeout = options_.patience;
+  if (!options_.is_direct && out.unix_socket.empty()) out.proxy = proxy_for(io_, out.url);
   return out;
 }
 
 io_real::net::http::WebSocketCall Api::websocket(std::string_view path, const Query& query) const {
-  return {.url = url_of(path, query), .unix_socket = unix_socket(), .tls = options_.tls, .headers = credentials()};
+  auto http = by_hand("GET", url_of(path, query));
+  http.headers["User-Agent"] = user_agent();
+  return {
+      .url = http.url, .unix_socket = http.unix_socket, .tls = http.tls, .headers = http.headers, .proxy = http.proxy};
 }
 
 std::expected<std::string, ApiError> Api::call(std::string_view method, std::string_view path, const Query& query,

@@ -31,6 +31,8 @@ struct ApiOptions {
   /// Of a named connection: the servers that may answer in place of its address.
   std::shared_ptr<ServerList> servers{};
   std::string advice{};  // added to the error if the agent cannot be reached or rejects the protocol
+  /// Ignores HTTP_PROXY and HTTPS_PROXY. Members of a cluster must reach each other without a proxy.
+  bool is_direct = false;
 };
 
 struct ApiError {

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/allocs/alloc_format.hpp"
+#include "agent/cli/allocs/log_reader.hpp"
 #include "agent/cli/allocs/tail.hpp"
 #include "agent/cli/commands.hpp"
 #include "agent/cli/jobs/monitor.hpp"
@@ -77,7 +78,7 @@ int follow_outputs(Call& call, const std::string& alloc, const std::vector<Follo
     const auto print = [&](std::string_view text) {
       one.type == "stderr" && outputs.size() > 1 ? call.io().err(text) : call.io().out(text);
     };
-    const auto done = call.api().stream("/v1/client/fs/logs/" + url_escaped(alloc), its, [&](std::string_view bytes) {
+    const auto take = [&](std::string_view bytes) {
       const std::string wanted =
           std::exchange(first, false) && lines >= 0 ? last_lines(bytes, lines) : std::string(bytes);
       const std::lock_guard lock(printing);
@@ -88,7 +89,10 @@ int follow_outputs(Call& call, const std::string& alloc, const std::vector<Follo
         unfinished.erase(0, end + 1);
       }
       return true;
-    });
+    };
+    const auto done = its.contains("plain") ? call.api().stream("/v1/client/fs/logs/" + url_escaped(alloc), its, take)
+                                            : read_log_frames(call.api(), alloc, its,
+                                                              [&](const LogFrame& frame) { return take(frame.data); });
     const std::lock_guard lock(printing);
     if (!unfinished.empty()) print(one.before + unfinished + "\n");
     if (!done) code = call.fail("Error reading file: " + done.error().text);
@@ -106,16 +110,18 @@ int follow_all(Call& call, const std::string& alloc, const std::vector<std::stri
   for (const std::string& task : tasks)
     for (const char* const type : {"stdout", "stderr"})
       outputs.push_back({task, type, tasks.size() == 1 ? "" : task + ": "});
-  return follow_outputs(call, alloc, outputs, -1,
-                        {{"plain", "true"}, {"follow", "true"}, {"origin", "start"}, {"offset", "0"}});
+  return follow_outputs(call, alloc, outputs, -1, {{"follow", "true"}, {"origin", "start"}, {"offset", "0"}});
 }
 
 int read_log(Call& call, const std::string& alloc, const std::string& task, const LogFlags& flags) {
   const bool by_lines = flags.bytes < 0 && (flags.tail || flags.lines >= 0);
   const auto lines = flags.lines >= 0 ? flags.lines : default_tail_lines;
-  Query query{{"task", task},      {"type", flags.err ? "stderr" : "stdout"},
-              {"plain", "true"},   {"follow", flags.follow ? "true" : "false"},
-              {"origin", "start"}, {"offset", "0"}};
+  Query query{{"task", task},
+              {"type", flags.err ? "stderr" : "stdout"},
+              {"follow", flags.follow ? "true" : "false"},
+              {"origin", "start"},
+              {"offset", "0"}};
+  if (!flags.follow) query["plain"] = "true";
   if (flags.bytes >= 0 || by_lines) {
     query["origin"] = "end";
     query["offset"] = std::to_string(by_lines ? lines * bytes_a_line : flags.bytes);

@@ -22,6 +22,28 @@ std::int64_t log_file_number(std::string_view name) {
 
 }  // namespace
 
+std::expected<void, ApiError> read_log_frames(Api& api, const std::string& alloc_id, const Query& query,
+                                              const std::function<bool(const LogFrame&)>& take) {
+  boost::json::stream_parser parser;
+  boost::system::error_code error;
+  auto result = api.stream("/v1/client/fs/logs/" + url_escaped(alloc_id), query, [&](std::string_view bytes) {
+    while (!bytes.empty()) {
+      bytes.remove_prefix(parser.write_some(bytes.data(), bytes.size(), error));
+      if (error || !parser.done()) break;
+      const Json frame = parser.release();
+      parser.reset();
+      std::string data = core::base::from_base64(text(frame, "Data")).value_or("");
+      const LogFrame::Position end{log_file_number(text(frame, "File")),
+                                   std::max(number(frame, "Offset"), std::ssize(data))};
+      const LogFrame::Position start{end.first, end.second - std::ssize(data)};
+      if (!take({start, end, std::move(data)})) return false;
+    }
+    return !error;
+  });
+  if (error) return std::unexpected(ApiError{200, "failed to decode the response: " + error.message()});
+  return result;
+}
+
 LogReader::Result LogReader::read_frames(std::optional<std::int64_t> from_end, bool follow,
                                          const std::function<bool(const Frame&)>& take) {
   const Query query{{"task", source_.task},
@@ -30,23 +52,7 @@ LogReader::Result LogReader::read_frames(std::optional<std::int64_t> from_end, b
                     {"until_end", "true"},
                     {"origin", from_end ? "end" : "start"},
                     {"offset", std::to_string(from_end.value_or(0))}};
-  boost::json::stream_parser parser;
-  boost::system::error_code error;
-  auto result = api_.stream("/v1/client/fs/logs/" + url_escaped(source_.alloc_id), query, [&](std::string_view bytes) {
-    while (!bytes.empty()) {
-      bytes.remove_prefix(parser.write_some(bytes.data(), bytes.size(), error));
-      if (error || !parser.done()) break;
-      const Json frame = parser.release();
-      parser.reset();
-      std::string data = core::base::from_base64(text(frame, "Data")).value_or("");
-      const Position end{log_file_number(text(frame, "File")), std::max(number(frame, "Offset"), std::ssize(data))};
-      const Position start{end.first, end.second - std::ssize(data)};
-      if (!take({start, end, std::move(data)})) return false;
-    }
-    return !error;
-  });
-  if (error) return std::unexpected(ApiError{200, "failed to decode the response: " + error.message()});
-  return result;
+  return read_log_frames(api_, source_.alloc_id, query, take);
 }
 
 LogReader::Result LogReader::read_tail(std::int64_t lines) {

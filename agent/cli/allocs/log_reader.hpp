@@ -14,6 +14,17 @@
 
 namespace agent::cli {
 
+struct LogFrame {
+  using Position = std::pair<std::int64_t, std::int64_t>;  // the number of a log file, and an offset in it
+  Position start;
+  Position end;
+  std::string data;  // empty in a heartbeat
+};
+
+/// Reads a log until it ends or `take` returns false. Heartbeats keep a proxy from closing the stream of a quiet task.
+std::expected<void, ApiError> read_log_frames(Api& api, const std::string& alloc_id, const Query& query,
+                                              const std::function<bool(const LogFrame&)>& take);
+
 class LogReader {
  public:
   struct Source {
@@ -37,12 +48,8 @@ class LogReader {
   void flush();
 
  private:
-  using Position = std::pair<std::int64_t, std::int64_t>;  // the number of a log file, and an offset in it
-  struct Frame {
-    Position start;
-    Position end;
-    std::string data;  // empty in a heartbeat
-  };
+  using Position = LogFrame::Position;
+  using Frame = LogFrame;
 
   /// Starts `from_end` bytes before the end of the log, or else at its start. Ends when `take` returns false.
   Result read_frames(std::optional<std::int64_t> from_end, bool follow, const std::function<bool(const Frame&)>& take);

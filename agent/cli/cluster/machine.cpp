@@ -275,6 +275,7 @@ Api Machine::api() {
   options.tls.ca_file = path(core::trust::authorities_file);
   options.tls.server_name = core::trust::role_name(credentials_->server, credentials_->region);
   options.patience = std::chrono::seconds(15);
+  options.is_direct = true;
   return {call_.io(), options};
 }
 

@@ -64,9 +64,10 @@ Done enrol(Call& call, Machine& machine, const core::trust::Invitation& invitati
   for (const std::string& written : invitation.addresses) {
     const auto address = core::Address::parse(written, 4646);
     if (!address) return std::unexpected(fmt::format("\"{}\" is not IP or IP:PORT", written));
-    Api api(
-        call.io(),
-        {.address = "https://" + address->text(), .tls = {.skip_verify = true}, .patience = std::chrono::seconds(30)});
+    Api api(call.io(), {.address = "https://" + address->text(),
+                        .tls = {.skip_verify = true},
+                        .patience = std::chrono::seconds(30),
+                        .is_direct = true});
     const Done reached = reach(*address);
     const auto pinned =
         reached ? examine_server(call, api, machine, invitation, is_server) : std::unexpected(reached.error());

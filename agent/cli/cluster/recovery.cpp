@@ -71,8 +71,10 @@ std::expected<std::vector<std::string>, std::string> ask_witnesses(Call& call, c
     if (chain.empty()) continue;
     chains.push_back(std::move(chain));
     // Nothing secret is sent, and the answer can only prevent the recovery.
-    Api api(call.io(),
-            {.address = "https://" + address, .tls = {.skip_verify = true}, .patience = std::chrono::seconds(2)});
+    Api api(call.io(), {.address = "https://" + address,
+                        .tls = {.skip_verify = true},
+                        .patience = std::chrono::seconds(2),
+                        .is_direct = true});
     if (has_own_leader(api, backup))
       return std::unexpected(fmt::format(
           "the agent at {} has a leader, so this would create a second cluster. To take a running cluster back to a "
@@ -117,7 +119,8 @@ bool is_former_member(Call& call, const Machine& machine) {
     Api api(call.io(), {.address = "https://" + server.http_address,
                         .tls = {.ca_file = machine.path(core::trust::authorities_file),
                                 .server_name = core::trust::role_name(true, own.region)},
-                        .patience = std::chrono::seconds(2)});
+                        .patience = std::chrono::seconds(2),
+                        .is_direct = true});
     if (const auto found = api.get("/v1/cluster/credentials/" + own.key_id); found || found.error().status == 404)
       return !found;
   }

@@ -261,6 +261,7 @@ std::expected<void, std::string> Connections::complete(ApiOptions& options) cons
   });
   if (names_no_agent && options.address.starts_with("https://") && !options.tls.skip_verify)
     options.servers = std::make_shared<ServerList>(io_, *connection, folder_ + '/' + name, options.tls);
+  if (options.servers && options.servers->is_of_member()) options.is_direct = true;
   return {};
 }
 
@@ -268,6 +269,7 @@ void Connections::redirect(ApiOptions& options, const std::string& address) cons
   const bool was_used = applies_to(options);
   options.address = address;
   options.servers.reset();
+  options.is_direct = false;
   options.advice.clear();
   const auto connection = read(selected());
   if (!was_used || !connection || applies_to(options)) return;

@@ -8,6 +8,7 @@
 #include <re2/re2.h>
 
 #include "agent/cli/files.hpp"
+#include "agent/cli/web_client.hpp"
 #include "core/base/address.hpp"
 #include "core/base/text.hpp"
 
@@ -104,9 +105,11 @@ void ServerList::choose(const Streams& io) {
   bool has_leader = false;
   std::vector<std::string> silent;
   for (const std::string& one : candidates) {
-    auto answer = io.http({.url = one + (one.ends_with('/') ? "" : "/") + "v1/cluster/ca?stale",
-                           .tls = tls_,
-                           .timeout = server_probe_timeout});
+    io_real::net::http::HttpCall probe{.url = one + (one.ends_with('/') ? "" : "/") + "v1/cluster/ca?stale",
+                                       .tls = tls_,
+                                       .timeout = server_probe_timeout};
+    // A machine's own connection asks its fellow members.
+    auto answer = web_request(io, probe, is_of_member());
     if (one == loopback_) loopback_answers_ = answer.has_value();
     if (!answer && one != loopback_) silent.push_back(one.substr(server_scheme.size()));
     if (!answer) continue;

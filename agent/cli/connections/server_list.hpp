@@ -37,6 +37,9 @@ class ServerList {
   /// A paragraph to follow an error, if the last choice found no server with a leader. Otherwise empty.
   std::string advice();
 
+  /// Whether `cluster init` or `cluster join` has made the connection, on this machine.
+  bool is_of_member() const { return !loopback_.empty(); }
+
  private:
   void choose(const Streams& io);
   std::string advice_for(bool has_answer, const std::vector<std::string>& silent) const;

@@ -11,14 +11,13 @@
 #include <boost/url/parse.hpp>
 #include <boost/url/url.hpp>
 
+#include "agent/cli/web_client.hpp"
 #include "core/describe/json.hpp"
 
 namespace agent::cli {
 namespace {
 
-constexpr int max_download_redirects = 10;
-
-std::expected<io_real::net::http::HttpAnswer, std::string> download_once(const Streams& io, boost::urls::url url) {
+std::expected<io_real::net::http::HttpAnswer, std::string> download_from(const Streams& io, boost::urls::url url) {
   if (url.scheme() != "http" && url.scheme() != "https")
     return std::unexpected(
         fmt::format("unsupported URL scheme \"{}\": expected http or https", std::string(url.scheme())));
@@ -30,7 +29,7 @@ std::expected<io_real::net::http::HttpAnswer, std::string> download_once(const S
   call.url = url.c_str();
   std::string body;
   call.on_chunk = [&body](std::string_view chunk) { return body.append(chunk).size() <= max_input_bytes; };
-  auto answer = io.http(call);
+  auto answer = web_request(io, call);
   if (body.size() > max_input_bytes)
     return std::unexpected(fmt::format("the file is larger than {} bytes", max_input_bytes));
   if (answer) answer->body = std::move(body);
@@ -80,20 +79,10 @@ std::expected<std::string, std::string> download(const Streams& io, const std::s
     checksum = (*given).value;
     url.params().erase(given);
   }
-  for (int redirects = 0; redirects <= max_download_redirects; ++redirects) {
-    auto answer = download_once(io, url);
-    if (!answer) return std::unexpected(answer.error());
-    if (answer->status == 200 && checksum) return with_checksum(std::move(answer->body), *checksum);
-    if (answer->status == 200) return std::move(answer->body);
-    const std::string& location = answer->headers["location"];
-    if (answer->status / 100 != 3 || location.empty())
-      return std::unexpected(fmt::format("bad response code: {}", answer->status));
-    const bool was_secure = url.scheme() == "https";
-    const auto next = boost::urls::parse_uri_reference(location);
-    if (!next || !url.resolve(*next)) return std::unexpected("redirected to an invalid URL: " + location);
-    if (was_secure && url.scheme() != "https") return std::unexpected("redirected from https to " + location);
-  }
-  return std::unexpected(fmt::format("stopped after {} redirects", max_download_redirects));
+  auto answer = download_from(io, url);
+  if (!answer) return std::unexpected(answer.error());
+  if (answer->status != 200) return std::unexpected(fmt::format("bad response code: {}", answer->status));
+  return checksum ? with_checksum(std::move(answer->body), *checksum) : std::move(answer->body);
 }
 
 }  // namespace agent::cli

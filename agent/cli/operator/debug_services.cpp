@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/files.hpp"
+#include "agent/cli/web_client.hpp"
 #include "core/base/base64.hpp"
 
 namespace agent::cli {
@@ -26,7 +27,7 @@ HttpCall service_call(std::string address, bool ssl, const core::world::ClientTl
 // status is accepted, because Vault uses error statuses to report its health.
 bool store_service_answer(DebugBundle& bundle, const std::string& file, HttpCall request, const std::string& path) {
   request.url += path;
-  const auto answer = bundle.io().http(request);
+  const auto answer = web_request(bundle.io(), request);
   if (answer)
     bundle.append(file, answer->body);
   else

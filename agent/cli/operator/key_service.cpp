@@ -3,6 +3,7 @@
 #include <string_view>
 #include <utility>
 
+#include "agent/cli/web_client.hpp"
 #include "agent/config/keyring.hpp"
 #include "agent/config/load.hpp"
 
@@ -15,7 +16,7 @@ core::world::HttpAnswered send_to_vault(Streams& io, const core::world::CallHttp
   for (const auto& [name, values] : wanted.headers) call.headers[name] = values.front();
   call.body = wanted.body;
   call.timeout = wanted.timeout;
-  auto answer = io.http(call);
+  auto answer = web_request(io, call);
   core::world::HttpAnswered out;
   if (answer) {
     out.status = answer->status;

@@ -12,6 +12,7 @@
 #include "agent/cli/call.hpp"
 #include "agent/cli/confirm.hpp"
 #include "agent/cli/files.hpp"
+#include "agent/cli/web_client.hpp"
 
 namespace agent::cli {
 namespace {
@@ -52,7 +53,7 @@ std::expected<Json, std::string> ask_consul_acl(const Streams& io, io_real::net:
   call.method = method;
   call.url += "/v1/acl/" + path;
   if (!body.is_null()) call.body = boost::json::serialize(body);
-  const auto answer = io.http(call);
+  const auto answer = web_request(io, call);
   if (!answer) return std::unexpected(answer.error());
   if (answer->status != 200)
     return std::unexpected(

@@ -11,6 +11,7 @@
 #include "agent/cli/call.hpp"
 #include "agent/cli/confirm.hpp"
 #include "agent/cli/files.hpp"
+#include "agent/cli/web_client.hpp"
 
 namespace agent::cli {
 namespace {
@@ -52,7 +53,7 @@ class Vault {
     if (!token_.empty()) call.headers["X-Vault-Token"] = token_;
     if (!namespace_.empty()) call.headers["X-Vault-Namespace"] = namespace_;
     if (!body.is_null()) call.body = boost::json::serialize(body);
-    const auto answer = io_.http(call);
+    const auto answer = web_request(io_, call);
     if (!answer) return std::unexpected(ApiError{0, answer.error()});
     if (answer->status >= 300)
       return std::unexpected(ApiError{

@@ -24,6 +24,7 @@
 #include "io-real/net/http/gzip.hpp"
 #include "io-real/net/http/line.hpp"
 #include "io-real/net/http/response_reader.hpp"
+#include "io-real/net/http/tunnel.hpp"
 
 namespace io_real::net::http {
 namespace {
@@ -102,11 +103,20 @@ std::expected<Socket, std::string> dial(const std::string& host, const std::stri
   return std::unexpected(first_error);
 }
 
-std::string request_bytes(const HttpCall& call, const boost::urls::url_view& url) {
+std::expected<Line, std::string> line_of(std::expected<Socket, std::string> socket, const char* error_prefix = "") {
+  if (!socket) return std::unexpected(error_prefix + socket.error());
+  return Line(std::move(*socket));
+}
+
+// `forwarder` is the proxy that gets the request itself, or null.
+std::string request_bytes(const HttpCall& call, const boost::urls::url_view& url, const ForwardProxy* forwarder) {
   const auto view = [](auto text) { return std::string(text.data(), text.size()); };
   auto target = view(url.encoded_target());
   if (!target.starts_with('/')) target = "/" + target;
-  std::string out = call.method + " " + target + " HTTP/1.1\r\nHost: " + view(url.encoded_host_and_port()) + "\r\n";
+  const std::string host = view(url.encoded_host_and_port());
+  if (forwarder != nullptr) target = "http://" + host + target;
+  std::string out = call.method + " " + target + " HTTP/1.1\r\nHost: " + host + "\r\n";
+  if (forwarder != nullptr) out += forwarder->authorization();
   for (const auto& [name, value] : call.headers) out += name + ": " + value + "\r\n";
   const bool has_body = !call.body.empty() || call.method == "POST" || call.method == "PUT";
   if (has_body) out += "Content-Length: " + std::to_string(call.body.size() + call.body_size) + "\r\n";
@@ -159,6 +169,17 @@ std::expected<HttpAnswer, std::string> read_answer(Line& line, const HttpCall& c
 
 }  // namespace
 
+std::expected<Line, std::string> dial_through(const std::string& proxy, const std::string& host, std::uint16_t port,
+                                              Deadline deadline) {
+  const auto parsed = ForwardProxy::parse(proxy);
+  if (!parsed) return std::unexpected("proxyconnect: " + parsed.error());
+  auto line = line_of(dial(parsed->host, parsed->port, deadline), "proxyconnect tcp: ");
+  if (!line) return line;
+  if (const auto opened = open_tunnel(*line, *parsed, host, port, deadline); !opened)
+    return std::unexpected("proxyconnect: " + opened.error());
+  return line;
+}
+
 std::expected<Line, std::string> send_request(const HttpCall& call, Deadline deadline) {
   const auto parsed = boost::urls::parse_uri(call.url);
   if (!parsed && !call.url.contains("://"))
@@ -180,21 +201,28 @@ std::expected<Line, std::string> send_request(const HttpCall& call, Deadline dea
     context = std::move(*made);
   }
   const auto connected_by = std::min(deadline, deadline_after(call.connect_timeout));
-  auto socket = call.unix_socket.empty() ? dial(url.host_address(), port, connected_by)
-                                         : dial_unix(call.unix_socket, connected_by);
-  if (!socket) return std::unexpected(socket.error());
-  Line line(std::move(*socket));
+  // Many proxies allow a tunnel only to port 443, so a request without TLS is given to the proxy itself.
+  const auto proxy = ForwardProxy::parse(call.proxy);
+  const bool is_forwarded = proxy && !proxy->is_socks && !secure && !call.headers.contains("upgrade");
+  const std::uint16_t number = !url.port().empty() ? url.port_number() : secure ? 443 : 80;
+  auto dialled = !call.unix_socket.empty() ? line_of(dial_unix(call.unix_socket, connected_by))
+                 : call.proxy.empty()      ? line_of(dial(url.host_address(), port, connected_by))
+                 : is_forwarded            ? line_of(dial(proxy->host, proxy->port, connected_by), "proxyconnect tcp: ")
+                                           : dial_through(call.proxy, url.host_address(), number, connected_by);
+  if (!dialled) return dialled;
+  Line& line = *dialled;
   if (context)
     if (const auto secured = line.secure(context, verified_name(call.tls, url.host_address()), connected_by); !secured)
       return std::unexpected(secured.error());
-  if (const auto sent = line.send(request_bytes(call, url), deadline); !sent) return std::unexpected(sent.error());
+  if (const auto sent = line.send(request_bytes(call, url, is_forwarded ? &*proxy : nullptr), deadline); !sent)
+    return std::unexpected(sent.error());
   constexpr std::uint64_t part_bytes = 1 << 20;
   for (std::uint64_t at = 0; at < call.body_size; at += part_bytes) {
     const auto part = call.read_body(at, std::min(part_bytes, call.body_size - at));
     if (const auto sent = part ? line.send(*part, deadline) : std::unexpected(part.error()); !sent)
       return std::unexpected(sent.error());
   }
-  return line;
+  return dialled;
 }
 
 std::expected<HttpAnswer, std::string> request(const HttpCall& call) {

@@ -28,6 +28,7 @@ struct HttpCall {
   /// Instead of `body`, for one that is not in memory: its size, and the function that reads a part of it.
   std::uint64_t body_size = 0;
   std::function<std::expected<std::string, std::string>(std::uint64_t offset, std::size_t length)> read_body{};
+  std::string proxy{};  // such as "http://proxy:3128" or "socks5://localhost:1080"
 };
 
 struct HttpAnswer {

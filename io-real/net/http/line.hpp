@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <chrono>
+#include <cstdint>
 #include <expected>
 #include <memory>
 #include <string>
@@ -57,6 +58,10 @@ class Line {
   std::unique_ptr<TlsChannel> tls_;
   std::string early_;  // application data that arrived together with the last handshake message
 };
+
+/// Connects to the host through the proxy, whose URL is as in HttpCall.
+std::expected<Line, std::string> dial_through(const std::string& proxy, const std::string& host, std::uint16_t port,
+                                              Deadline deadline);
 
 struct HttpCall;
 /// Connects and sends the request. The response is left on the line.

@@ -1,5 +1,7 @@
 #include "io-real/net/http/websocket_client.hpp"
 
+#include <fcntl.h>
+
 #include <condition_variable>
 #include <deque>
 #include <memory>
@@ -17,6 +19,7 @@
 #include <boost/url/url_view.hpp>
 
 #include "io-real/net/http/dialer.hpp"
+#include "io-real/net/http/line.hpp"
 #include "io-real/net/http/tls_relay.hpp"
 #include "io-real/net/http/websocket_stream.hpp"
 
@@ -29,6 +32,7 @@ namespace beast = boost::beast;
 constexpr std::size_t messages_that_wait = 8;
 constexpr std::uint16_t usual_port = 80;
 constexpr std::uint16_t usual_tls_port = 443;
+constexpr std::chrono::seconds tunnel_timeout{30};
 
 class Conversation : public std::enable_shared_from_this<Conversation> {
  public:
@@ -49,12 +53,18 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
     host_ = std::string(url->encoded_host_and_port());
     target_ = std::string(url->encoded_target());
     dialer_ = std::make_shared<Dialer>(loop_, [this](const std::string& error) { connected(error); });
-    if (call_.unix_socket.empty())
-      dialer_->dial(std::string(url->host_address()), url->has_port() ? url->port_number()
-                                                      : secure        ? usual_tls_port
-                                                                      : usual_port);
-    else
+    const std::uint16_t port = url->has_port() ? url->port_number() : secure ? usual_tls_port : usual_port;
+    if (!call_.unix_socket.empty()) {
       dialer_->dial_unix(call_.unix_socket);
+    } else if (call_.proxy.empty()) {
+      dialer_->dial(std::string(url->host_address()), port);
+    } else {
+      const auto line = dial_through(call_.proxy, url->host_address(), port, Deadline::clock::now() + tunnel_timeout);
+      if (!line) return std::unexpected(line.error());
+      beast::error_code error;
+      dialer_->socket().assign({AF_INET, IPPROTO_TCP}, ::fcntl(line->descriptor(), F_DUPFD_CLOEXEC, 0), error);
+      connected(error ? error.message() : "");
+    }
     loop_.run();
     {
       const std::lock_guard lock(mutex_);

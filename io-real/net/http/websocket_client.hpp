@@ -26,6 +26,7 @@ struct WebSocketCall {
   /// Called periodically, for example to poll the terminal size. Returning false ends the session.
   std::function<bool()> at_intervals;
   std::chrono::milliseconds interval{200};
+  std::string proxy{};  // as in HttpCall
 };
 
 /// The close status. Code 1000 is a normal closure.
