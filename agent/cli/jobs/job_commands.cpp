@@ -154,7 +154,9 @@ int list_jobs(Call& call) {
     call.output("No running jobs");
     return 0;
   }
-  call.output(format_jobs(*jobs, call.api().options().name_space == "*"));
+  // Scripts read the columns of Nomad, whose agents lack this route.
+  const Json health = call.io().is_terminal ? call.api().get("/v1/jobs/health").value_or(Json()) : Json();
+  call.output(format_jobs(*jobs, call.api().options().name_space == "*", health));
   return 0;
 }
 

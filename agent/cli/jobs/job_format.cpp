@@ -132,10 +132,19 @@ std::optional<core::cron::Zone> zone_named(const std::string& name, const Stream
 
 }  // namespace
 
-std::string format_jobs(const Json& jobs, bool with_namespace) {
+std::string format_jobs(const Json& jobs, bool with_namespace) { return format_jobs(jobs, with_namespace, Json()); }
+
+std::string format_jobs(const Json& jobs, bool with_namespace, const Json& health) {
+  std::map<std::pair<std::string, std::string>, std::string> labels;
+  for (const Json& one : items(health)) {
+    const auto problems = items(one, "Problems");
+    labels[{text(one, "Namespace"), text(one, "ID")}] =
+        text(one, "Label") + (problems.empty() ? "" : ": " + text(problems.front(), "Title"));
+  }
   std::vector<Row> rows{{"ID"}};
   if (with_namespace) rows[0].push_back("Namespace");
   for (const auto* heading : {"Type", "Priority", "Status", "Submit Date"}) rows[0].push_back(heading);
+  if (!labels.empty()) rows[0].emplace_back("Health");
   std::vector<const Json*> sorted;
   for (const auto& job : items(jobs)) sorted.push_back(&job);
   std::ranges::stable_sort(sorted, {}, [](const Json* job) { return text(*job, "ID"); });
@@ -146,6 +155,9 @@ std::string format_jobs(const Json& jobs, bool with_namespace) {
           text(at(*job, "Namespace").is_string() ? at(*job, "Namespace") : at(*job, {"JobSummary", "Namespace"})));
     row.insert(row.end(), {job_type(*job), std::to_string(number(*job, "Priority")), job_state(*job),
                            format_time(number(*job, "SubmitTime"))});
+    // A child's problems are shown with its parent.
+    if (!labels.empty())
+      row.push_back(labels.try_emplace({text(*job, "Namespace"), text(*job, "ID")}, "-").first->second);
     rows.push_back(std::move(row));
   }
   return format_table(rows);

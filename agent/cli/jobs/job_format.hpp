@@ -12,6 +12,8 @@ namespace agent::cli {
 
 /// The table of `job status`, from /v1/jobs. `with_namespace` adds its column.
 std::string format_jobs(const Json& jobs, bool with_namespace);
+/// With a last column from the rows of /v1/jobs/health, if there are any.
+std::string format_jobs(const Json& jobs, bool with_namespace, const Json& health);
 
 /// "2026-11-22T12:16:28Z (5h from now)": when a periodic job is launched next; empty when it is not.
 std::string format_next_launch(const Json& job, const Streams& io);

@@ -156,6 +156,18 @@ TEST(Cli, JobStopAsksWhenOnlyThePrefixIsGiven) {
   EXPECT_NE(fake.asked.back().find("purge=true"), std::string::npos);
 }
 
+TEST(Cli, TheListOfJobsHasTheirHealthOnlyOnATerminal) {
+  Fake fake;
+  fake.answer("GET /v1/jobs", R"([{"ID":"web","Namespace":"default","Status":"running"}])");
+  fake.answer("GET /v1/jobs/health",
+              R"([{"ID":"web","Namespace":"default","Label":"failing","Problems":[{"Title":"Crash loop"}]}])");
+  EXPECT_EQ(fake.run({"status"}), 0);
+  EXPECT_FALSE(fake.out.contains("Health")) << fake.out;
+  fake.io.is_terminal = true;
+  EXPECT_EQ(fake.run({"status"}), 0);
+  EXPECT_TRUE(fake.out.contains("Submit Date") && fake.out.contains("failing: Crash loop\n")) << fake.out;
+}
+
 TEST(Cli, LogsOfTheTaskThatIsMeant) {
   Fake fake;
   fake.answer("GET /v1/allocations", R"([{"ID":"013d598a-b28f"}])");
@@ -169,6 +181,7 @@ TEST(Cli, LogsOfTheTaskThatIsMeant) {
   EXPECT_EQ(fake.run({"alloc", "logs", "-n", "2", "-stderr", "013d", "b"}), 0);
   EXPECT_EQ(fake.out, "2\n3\n");
   EXPECT_NE(fake.asked.back().find("type=stderr"), std::string::npos);
+  fake.answer("GET /v1/client/fs/logs/013d598a-b28f", R"({"Data":"MQoy"}{}{"Data":"CjMK"})");
   EXPECT_EQ(fake.run({"alloc", "logs", "-f", "013d", "a"}), 0);
   EXPECT_EQ(fake.out, "1\n2\n3\n");
   EXPECT_EQ(fake.err, "1\n2\n3\n");
