@@ -10,6 +10,7 @@
 #include "core/template/go_values.hpp"
 #include "core/template/literal.hpp"
 #include "core/template/print.hpp"
+#include "core/template/records.hpp"
 #include "core/template/text.hpp"
 
 namespace core::templates {
@@ -390,7 +391,8 @@ class Evaluator {
       return may_be_nil(type) ? Value::zero(type) : fail(fmt::format("invalid value; expected {}", type.name));
     }
     if (assignable(value.type(), type)) return value;
-    return fail(fmt::format("wrong type for value; expected {}; got {}", type.name, value.type().name));
+    return fail(
+        fmt::format("wrong type for value; expected {}; got {}{}", type.name, value.type().name, item_hint(value)));
   }
 
   Value call(const std::string& name, Part whole, std::span<const Operand> arguments, const Value& dot,

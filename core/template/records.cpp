@@ -46,6 +46,11 @@ Value service_tags(std::vector<std::string> tags) {
   return {types::tags, std::move(out)};
 }
 
+std::string_view item_hint(const Value& value) {
+  return &value.type() == &types::variable_item ? " (for the text of a variable's item, write .Value after its name)"
+                                                : "";
+}
+
 Value empty_variable_item() {
   return {types::variable_item, Record{{{"Key", Value("")}, {"Value", Value("")}}, "", {{"String", Value("")}}}};
 }

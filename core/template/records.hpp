@@ -42,6 +42,8 @@ Value variable_list(const std::vector<VariableMetadata>& variables);
 Value variable_items(const VariableMetadata& metadata, const std::map<std::string, std::string>& items);
 /// Returns the value used for a missing variable item. Like any struct, it is true in an `if` condition.
 Value empty_variable_item();
+/// For the error of a value that is not a string: the remedy if it is an item of a variable, and otherwise "".
+std::string_view item_hint(const Value& value);
 
 /// Returns the sorted tags, with a `Contains` method.
 Value service_tags(std::vector<std::string> tags);

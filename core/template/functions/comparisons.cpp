@@ -6,6 +6,7 @@
 
 #include "core/template/function.hpp"
 #include "core/template/print.hpp"
+#include "core/template/records.hpp"
 
 namespace core::templates {
 namespace {
@@ -15,7 +16,8 @@ using Kind = Type::Kind;
 bool is_basic(const Value& value) { return value.kind() >= Kind::boolean && value.kind() <= Kind::text; }
 
 Fault incompatible(const Value& left, const Value& right) {
-  return Fault(fmt::format("incompatible types for comparison: {} and {}", left.type().name, right.type().name));
+  return Fault(fmt::format("incompatible types for comparison: {} and {}{}", left.type().name, right.type().name,
+                           item_hint(is_basic(left) ? right : left)));
 }
 
 /// Compares a signed and an unsigned integer.
@@ -72,7 +74,8 @@ Result differs(Arguments arguments, Context&) {
 }
 
 std::expected<std::partial_ordering, std::string> compare(const Value& left, const Value& right) {
-  if (!is_basic(left) || !is_basic(right)) return Fault("invalid type for comparison");
+  if (!is_basic(left) || !is_basic(right))
+    return Fault(fmt::format("invalid type for comparison{}", item_hint(is_basic(left) ? right : left)));
   if (left.kind() != right.kind()) {
     if (are_integers(left, right)) return compare_mixed(left, right);
     return incompatible(left, right);

@@ -133,6 +133,16 @@ TEST(Template, ReadsVariables) {
   EXPECT_EQ(render_text("{{ nomadVarListSafe \"none\" }}", &known), "missing: nomad.var.list(none@default.global)");
 }
 
+TEST(Template, NamesTheRemedyForAnItemThatIsUsedAsText) {
+  Known known;
+  known.values["nomad.var.block(a@default.global)"] = variable_items({}, {{"mode", "fast"}});
+  for (const std::string use : {".mode | split `,`", "eq .mode `x`", "ne `x` .mode", "lt .mode `x`"}) {
+    const std::string error = render_text("{{ with nomadVar `a` }}{{ " + use + " }}{{ end }}", &known);
+    EXPECT_TRUE(error.starts_with("error: ") && error.contains("write .Value")) << error;
+  }
+  EXPECT_FALSE(render_text("{{ eq 1 `x` }}").contains(".Value"));
+}
+
 TEST(Template, KeepsVariablesOutOfMessages) {
   Known known;
   known.values["nomad.var.block(a@default.global)"] = variable_items({}, {{"pass", "s3cret"}, {"part", "s3"}});
