@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/base/url.hpp"
-#include "core/client/dns/copy.hpp"
 #include "core/describe/loose_json.hpp"
 #include "core/model/namespace.hpp"
 
@@ -75,6 +74,7 @@ DnsCatalog::Found DnsCatalog::find(Instant now, const std::string& namespace_, c
   }
   // The standby has just answered from this copy, so its askers do not wait for servers that may be starting too.
   if (out.is_known && has_inherited_ && !has_read_) out.wait_until = {};
+  out.is_known = out.is_known || complete_.contains(namespace_);
   return out;
 }
 
@@ -148,7 +148,11 @@ void DnsCatalog::take(Turn& turn, const Key& key, const std::optional<DnsReads::
     list(key.namespace_);
     if (service.wait_until && watches_ < max_dns_watches) set_watched(service, true);
   }
-  service.instances = std::move(instances);
+  const bool is_first = !std::exchange(service.instances, std::move(instances));
+  if (is_first && service.is_listed) {
+    unread_.erase(key);
+    if (unread_.empty()) note_completeness(now);
+  }
   service.wait_until.reset();
   service.index = service.is_watched ? std::max<std::uint64_t>(result->index, 1) : 0;
   service.current_until = service.is_watched ? Instant::never() : now + dns_read_lifetime;
@@ -206,7 +210,24 @@ std::size_t DnsCatalog::take_list(Turn& turn, const std::string& namespace_, con
       note_change(turn.now.instant, key);
     }
   }
+  lists_.at(namespace_).was_read = true;
+  lists_.at(namespace_).has_every_name =
+      std::ranges::all_of(listed, [&](const Key& key) { return services_.contains(key); });
+  note_completeness(turn.now.instant);
   return listed.size();
+}
+
+void DnsCatalog::note_completeness(Instant now) {
+  std::set<std::string_view> lacking;
+  for (const auto& [key, service] : services_)
+    if (service.is_listed && !service.instances) lacking.insert({key.namespace_, "*"});
+  for (const auto& [namespace_, list] : lists_) {
+    const bool is_complete = list.has_every_name && !lacking.contains(namespace_);
+    // Until its list has been read, a namespace is as the stored copy says.
+    if (!list.was_read || !complete_.set(namespace_, is_complete)) continue;
+    changed_completeness_[namespace_] = is_complete;
+    save_soon(now);
+  }
 }
 
 void DnsCatalog::refresh_next(Turn& turn) {
@@ -239,12 +260,18 @@ void DnsCatalog::on(Turn& turn, const DnsCopyInherited& inherited) {
     service.instances.reset();
     changed_.insert(key);
   }
+  for (const DnsService& row : std::exchange(complete_, {}).rows()) changed_completeness_[row.namespace_] = false;
   load(inherited.services);
   save_soon(turn.now.instant);
 }
 
 void DnsCatalog::load(const std::string& services) {
   for (DnsService& one : decode_dns_services(services)) {
+    if (one.name.empty()) {
+      complete_.set(one.namespace_, changed_completeness_[one.namespace_] = one.is_complete);
+      list(one.namespace_);
+      continue;
+    }
     const Key key = key_of(one.namespace_, one.name);
     if (Service* const service = add(key)) service->instances = std::move(one.instances);
     changed_.insert(key);
@@ -264,6 +291,8 @@ void DnsCatalog::note_change(Instant now, const Key& key) {
 
 void DnsCatalog::update_standby(Turn& turn) {
   std::vector<DnsService> changes;
+  for (const auto& [namespace_, is_complete] : std::exchange(changed_completeness_, {}))
+    changes.push_back({namespace_, "", {}, is_complete});
   for (const Key& key : std::exchange(changed_, {})) {
     DnsService& change = changes.emplace_back(key.namespace_, key.name, std::vector<DnsInstance>{});
     if (const auto found = services_.find(key); found != services_.end() && found->second.instances)
@@ -279,7 +308,7 @@ void DnsCatalog::save_soon(Instant now) {
 void DnsCatalog::save(Turn& turn) {
   save_at_ = Instant::never();
   if (writes_.has_open()) return save_soon(turn.now.instant);
-  std::vector<DnsService> all;
+  std::vector<DnsService> all = complete_.rows();
   for (const auto& [key, service] : services_)
     if (service.instances && !service.instances->empty()) all.push_back({key.namespace_, key.name, *service.instances});
   store_.write(
@@ -294,7 +323,7 @@ void DnsCatalog::wake(Turn& turn) {
   const Instant now = turn.now.instant;
   if (deadline() > now) return;
   while (!schedule_.empty() && schedule_.begin()->first <= now) advance(turn, Key(schedule_.begin()->second));
-  if (!changed_.empty()) update_standby(turn);
+  if (!changed_.empty() || !changed_completeness_.empty()) update_standby(turn);
   if (save_at_ <= now) save(turn);
   if (!reads_.is_ready()) return;
   if (lists_due_ <= now) read_lists(turn);
@@ -303,7 +332,7 @@ void DnsCatalog::wake(Turn& turn) {
 
 Instant DnsCatalog::deadline() const {
   if (!settings_.enabled) return Instant::never();
-  if (!changed_.empty()) return at_once;
+  if (!changed_.empty() || !changed_completeness_.empty()) return at_once;
   const Instant own = std::min(save_at_, schedule_.empty() ? Instant::never() : schedule_.begin()->first);
   if (!reads_.is_ready()) return own;
   return std::min({own, lists_due_, unread_.empty() && outdated_.empty() ? Instant::never() : refresh_at_});

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/client/dns/copy.hpp"
 #include "core/client/dns/reads.hpp"
 #include "core/client/dns/zone.hpp"
 #include "core/client/store.hpp"
@@ -67,6 +68,8 @@ class DnsCatalog {
   struct List {
     std::uint64_t index = 0;
     Instant due;
+    bool was_read = false;
+    bool has_every_name = false;  // the last result is in `services_`, and no limit has cut it
   };
 
   static Key key_of(const std::string& namespace_, const std::string& name);
@@ -80,6 +83,7 @@ class DnsCatalog {
   void list(const std::string& namespace_);
   void read_lists(Turn& turn);
   std::size_t take_list(Turn& turn, const std::string& namespace_, const boost::json::array& rows);
+  void note_completeness(Instant now);
   void refresh_next(Turn& turn);
   void load(const std::string& services);
   void note_change(Instant now, const Key& key);
@@ -100,7 +104,9 @@ class DnsCatalog {
   std::set<Key> unread_;    // listed, and waiting for their first background read
   std::set<Key> outdated_;  // may have changed since their last read
   std::set<Key> changed_;   // the standby does not have their instances yet
-  bool has_read_ = false;   // the servers have answered a read of a service
+  CompleteNamespaces complete_;
+  std::map<std::string, bool> changed_completeness_;  // the standby does not have it yet
+  bool has_read_ = false;                             // the servers have answered a read of a service
   bool has_inherited_ = false;
   Key last_refreshed_;
   Instant refresh_at_;

@@ -1,5 +1,6 @@
 #include "core/client/dns/copy.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <boost/json/object.hpp>
@@ -20,6 +21,23 @@ const boost::json::array& copied_items(const boost::json::value& value) {
 }
 
 }  // namespace
+
+bool CompleteNamespaces::set(const std::string& namespace_, bool is_complete) {
+  return is_complete ? names_.insert(namespace_).second : names_.erase(namespace_) > 0;
+}
+
+bool CompleteNamespaces::contains(const std::string& namespace_) const {
+  return std::ranges::any_of(names_, [wanted = dns_lower(namespace_)](const std::string& one) {
+    return one == "*" || dns_lower(one) == wanted;
+  });
+}
+
+std::vector<DnsService> CompleteNamespaces::rows() const {
+  std::vector<DnsService> out;
+  out.reserve(names_.size());
+  for (const std::string& name : names_) out.push_back({name, "", {}, true});
+  return out;
+}
 
 std::string folded_dns_service(const std::string& namespace_, const std::string& name) {
   return dns_lower(namespace_ + '/' + name);
@@ -46,7 +64,8 @@ std::vector<DnsService> decode_dns_services(std::string_view text) {
   for (const boost::json::value& row : copied_items(rows))
     out.push_back({copied_text(describe::LooseJson(row, "Namespace").value()),
                    copied_text(describe::LooseJson(row, "ServiceName").value()),
-                   decode_dns_instances(copied_items(describe::LooseJson(row, "Instances").value()))});
+                   decode_dns_instances(copied_items(describe::LooseJson(row, "Instances").value())),
+                   describe::LooseJson(row, "Complete").value() == boost::json::value(true)});
   return out;
 }
 
@@ -62,6 +81,7 @@ std::string encode_dns_services(const std::vector<DnsService>& services) {
     }
     rows.push_back(boost::json::object{
         {"Namespace", service.namespace_}, {"ServiceName", service.name}, {"Instances", std::move(instances)}});
+    if (service.is_complete) rows.back().get_object()["Complete"] = true;
   }
   return boost::json::serialize(rows);
 }

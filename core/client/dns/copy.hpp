@@ -3,8 +3,13 @@
 //   [{"Namespace": "default", "ServiceName": "db", "Instances": [{"Address": "10.0.0.5", "Port": 5432, "Tags": []}]}]
 //
 // Agents of other releases read it too. In a list of changes, a service without instances is removed.
+//
+// A row without a name says whether the copy has every service of its namespace, which may be "*":
+//
+//   {"Namespace": "default", "ServiceName": "", "Instances": [], "Complete": true}
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -19,6 +24,20 @@ struct DnsService {
   std::string namespace_;
   std::string name;
   std::vector<DnsInstance> instances;
+  bool is_complete = false;  // only in a row without a name
+};
+
+/// The namespaces of which a copy has every service. There, a name that it lacks does not exist.
+class CompleteNamespaces {
+ public:
+  /// Returns whether that is a change.
+  bool set(const std::string& namespace_, bool is_complete);
+  bool contains(const std::string& namespace_) const;
+  /// The rows for a whole copy.
+  std::vector<DnsService> rows() const;
+
+ private:
+  std::set<std::string> names_;
 };
 
 /// The same for all spellings of a name.

@@ -15,6 +15,10 @@ void DnsStandby::on(world::SetDnsFallback fallback) {
 
 void DnsStandby::on(const world::UpdateDnsCopy& update) {
   for (DnsService& service : decode_dns_services(update.services)) {
+    if (service.name.empty()) {
+      complete_.set(service.namespace_, service.is_complete);
+      continue;
+    }
     const auto spellings = services_.try_emplace(folded_dns_service(service.namespace_, service.name)).first;
     if (service.instances.empty())
       spellings->second.erase({service.namespace_, service.name});
@@ -26,8 +30,8 @@ void DnsStandby::on(const world::UpdateDnsCopy& update) {
 
 KnownDnsInstances DnsStandby::find(const DnsName& name) const {
   const auto found = services_.find(folded_dns_service(name.namespace_, name.service));
-  if (found == services_.end()) return std::nullopt;
   std::vector<const DnsInstance*> out;
+  if (found == services_.end()) return complete_.contains(name.namespace_) ? KnownDnsInstances(out) : std::nullopt;
   for (const auto& [spelling, instances] : found->second)
     for (const DnsInstance& instance : instances) out.push_back(&instance);
   return out;
@@ -45,7 +49,7 @@ std::variant<world::AnswerDns, DnsStandby::Forward> DnsStandby::decide(const wor
 }
 
 std::string DnsStandby::services() const {
-  std::vector<DnsService> all;
+  std::vector<DnsService> all = complete_.rows();
   for (const auto& [folded, spellings] : services_)
     for (const auto& [spelling, instances] : spellings) all.push_back({spelling.first, spelling.second, instances});
   return encode_dns_services(all);

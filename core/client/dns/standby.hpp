@@ -39,6 +39,7 @@ class DnsStandby {
   DnsSettings settings_;
   std::vector<base::Subnet> allowed_;
   std::map<std::string, Spellings> services_;  // by folded_dns_service()
+  CompleteNamespaces complete_;
 };
 
 }  // namespace core::client

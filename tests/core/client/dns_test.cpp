@@ -86,7 +86,7 @@ TEST_F(ClientDns, RandomNamesAreLimitedAndForgottenAndKnownOnesStillResolve) {
   for (int i = 0; i < 400; ++i) ask({"s" + std::to_string(i), "service", "default", "lan", "test"});
   EXPECT_EQ(rig.client_->dns_counts().known_services, 257U);
   rig.run(std::chrono::seconds(2));
-  EXPECT_EQ(std::ranges::count(answers, Code::server_failure, &core::world::AnswerDns::code), 400);
+  EXPECT_EQ(std::ranges::count(answers, Code::no_such_name, &core::world::AnswerDns::code), 400);
   rig.run(std::chrono::minutes(2));
   EXPECT_EQ(rig.client_->dns_counts().known_services, 1U);
   ask({"web", "service", "default", "lan", "test"});
@@ -100,7 +100,7 @@ TEST_F(ClientDns, TheStandbyAndTheNextAgentAnswerAtOnceFromACopyThatWasNeverStor
   rig.disk_error_ = "no space left on device";
   ask(web);
   EXPECT_EQ(ask_standby(web).answers.size(), 2U);
-  EXPECT_EQ(ask_standby({"db", "service", "lan", "test"}).code, Code::server_failure);
+  EXPECT_EQ(ask_standby({"db", "service", "lan", "test"}).code, Code::no_such_name);
   const std::string copy = std::exchange(standby, {}).services();
   rig.crash();
   rig.disk_error_.clear();
@@ -112,6 +112,27 @@ TEST_F(ClientDns, TheStandbyAndTheNextAgentAnswerAtOnceFromACopyThatWasNeverStor
   ASSERT_EQ(answers.size(), 2U);
   EXPECT_EQ(answers.back().answers.size(), 2U);
   EXPECT_EQ(standby.services(), copy) << "the new agent's standby has it too";
+}
+
+TEST_F(ClientDns, ANameIsDeniedOnlyWhileTheCopyHasEveryListedService) {
+  const Labels mail{"mail", "service", "lan", "test"};
+  EXPECT_EQ(ask_standby(mail).code, Code::no_such_name);
+  standby = {};
+  rig.crash();
+  rig.api_body_ =
+      R"([{"Namespace": "default", "Services": [{"ServiceName": "a"}, {"ServiceName": "b"}, {"ServiceName": "c"}]}])";
+  rig.boot();
+  const auto has = [&](const char* text) { return standby.services().contains(text); };
+  for (int i = 0; i < 30'000 && !has(R"("ServiceName":"a")"); ++i) rig.run(std::chrono::milliseconds(1));
+  ASSERT_TRUE(has(R"("ServiceName":"a")") && !has(R"("ServiceName":"c")"));
+  rig.server_silent_ = true;
+  EXPECT_EQ(ask_standby(mail).code, Code::server_failure);
+  ask(mail);
+  rig.run(std::chrono::seconds(3));
+  EXPECT_EQ(answers.back().code, Code::server_failure);
+  rig.server_silent_ = false;
+  rig.run(std::chrono::minutes(3));
+  EXPECT_EQ(ask_standby(mail).code, Code::no_such_name);
 }
 
 TEST_F(ClientDns, ALastKnownInstanceIsNamedOnlyForATagThatNoOtherHas) {

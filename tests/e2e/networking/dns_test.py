@@ -199,14 +199,14 @@ client {{
         for mode in folders:
             resolves(mode, "web.service.nomad", "10.1.0.1")
             resolves(mode, "example.test", OUTSIDE)
-        self.assertIn("SERVFAIL", dig("unknown.service.nomad"))
+        self.assertIn("NXDOMAIN", dig("unknown.service.nomad"))
         self.assertIn("REFUSED", dig("example.test"))
         second.kill()  # so that the next agent has only the disk
         wait_until(lambda: not second.lives(), "the standby has ended")
         self.client.start().answers()
         for mode in folders:
             resolves(mode, "web.service.nomad", "10.1.0.1")
-        self.assertIn("SERVFAIL", dig("unknown.service.nomad"))
+        self.assertIn("NXDOMAIN", dig("unknown.service.nomad"))
 
     def test_no_look_up_fails_while_the_agent_restarts_without_a_stored_copy(self) -> None:
         self.begin(more="acl {\n enabled = true\n}\n")
