@@ -262,6 +262,10 @@ class Driver {
   virtual void handle(Now /*now*/, const world::PluginTaskReleased& /*event*/, Out& /*out*/) {}
   virtual void wake(Now /*now*/, Out& /*out*/) {}
   virtual Instant deadline() const { return Instant::never(); }
+
+  /// Finds out whether a running task listens on `port` in its own network. Results in a Said with the finding
+  /// `closed_port`, unless the driver cannot tell.
+  virtual void test_port(Now /*now*/, const world::TaskKey& /*key*/, std::int32_t /*port*/, Out& /*out*/) {}
 };
 
 struct Row {

@@ -17,6 +17,7 @@ namespace world = core::world;
 using engine::refusal;
 
 constexpr core::Duration killed_in{1'000'000};
+constexpr core::Duration shuts_down_in{10'000'000'000};
 constexpr std::int32_t ended_by_signal = 128;  // the exit code is this plus the signal number
 constexpr std::int32_t ended_unseen = 255;
 
@@ -26,6 +27,16 @@ bool is_of_podman(const engine::Container& container) { return container.launch.
 std::string waited_for(const engine::Container& container) {
   if (is_of_podman(container)) return std::to_string(container.exit_code);
   return json::serialize(json::object{{"StatusCode", container.exit_code}});
+}
+
+void add_health(const engine::Container& container, TrueTime now, json::object& inspected) {
+  if (container.configuration.contains("Healthcheck")) return;  // the job has disabled it
+  const core::Duration age = now - container.started_at;
+  const bool passes = container.life.is_healthy(age);
+  json::object health{{"Status", passes ? "healthy" : age < container.life.healthy_after ? "starting" : "unhealthy"}};
+  health["Log"].emplace_array().push_back(json::object{{"ExitCode", passes ? 0 : 1}, {"Output", ""}});
+  inspected.at("State").as_object()["Health"] = std::move(health);
+  inspected.at("Config").as_object()["Image"] = container.launch.image;
 }
 
 }  // namespace
@@ -171,7 +182,12 @@ Engine::Reply Engine::answer_container(const Request& request, const std::string
   }
   if (what == "/start") return start_container(request, id);
   if (what == "/kill") return kill_container(request, container);
-  if (what == "/json") return {200, json::serialize(container.inspected(id))};
+  if (what == "/json") {
+    json::object inspected = container.inspected(id);
+    if (hooks.image && hooks.image(container.launch.image).has_health_check)
+      add_health(container, request.now, inspected);
+    return {200, json::serialize(inspected)};
+  }
   if (what == "/update") {
     if (!container.runs()) return refusal(409, "Container " + id + " is not running");
     const json::value wanted = json::parse(request.call.body);
@@ -278,13 +294,17 @@ void Engine::stop(TrueTime now, Ending how) {
   const bool ends_machine = how == Ending::power_loss || how == Ending::machine_shut_down;
   const bool is_orderly = how == Ending::shut_down || how == Ending::machine_shut_down;
   images_.cancel_all();
-  std::set<world::EngineCallId> cut = std::exchange(watching_, {});
+  const std::size_t running_before = running();
+  std::set<world::EngineCallId> cut;
   for (const world::EngineCallId call : execs_.cancel_all()) cut.insert(call);
   for (const auto& [when, answered] : std::exchange(answers_, {})) cut.insert(answered.call);
   for (auto& [id, container] : containers_) {
-    for (const world::EngineCallId call : std::exchange(container.waiting, {})) cut.insert(call);
     // Each Podman container has its own monitor process, so it keeps running when the Podman service stops.
-    if (!container.runs() || how == Ending::live_restore || (is_of_podman(container) && !ends_machine)) continue;
+    const bool ends = container.runs() && how != Ending::live_restore && (!is_of_podman(container) || ends_machine);
+    // An engine that shuts down still reports the exits that it causes.
+    if (!ends || how != Ending::shut_down)
+      for (const world::EngineCallId call : std::exchange(container.waiting, {})) cut.insert(call);
+    if (!ends) continue;
     for (const world::EngineCallId call : std::exchange(container.collecting, {})) cut.insert(call);
     const bool ends_well = is_orderly && container.life.is_ended_by(container.stop_signal);
     container.interrupted = true;
@@ -294,11 +314,17 @@ void Engine::stop(TrueTime now, Ending how) {
                                               : ended_by_signal + sigkill,
                   false);
   }
+  // While the engine stops containers, its socket is closed but its event streams are still open.
+  if (how != Ending::shut_down || running() == running_before) cut.merge(watching_);
   for (const world::EngineCallId call : cut) answers_.emplace(now, world::EngineAnswered{call, 0, "", false, "EOF"});
+  for (const world::EngineCallId call : std::exchange(watching_, {}))
+    answers_.emplace(now + shuts_down_in, world::EngineAnswered{call, 0, "", false, "EOF"});
 }
 
 void Engine::start(TrueTime now) {
   if (std::exchange(up_, true)) return;
+  // The previous process has exited by now.
+  for (auto& [when, answered] : std::exchange(answers_, {})) answers_.emplace(std::min(when, now), std::move(answered));
   for (const auto& [id, waiting] : std::exchange(for_its_return_, {})) call(now, waiting);
 }
 

@@ -17,7 +17,11 @@ std::string Images::pulled_name(const Request& request) {
 Reply Images::inspect(const std::string& name, const ImageLife& life) {
   if (!names_.contains(name) && (life.present || std::exchange(loaded_, false))) names_.insert(name);
   if (!names_.contains(name)) return refusal(404, "No such image: " + name);
-  return {200, boost::json::serialize(boost::json::object{{"Id", name}, {"Config", boost::json::object{}}})};
+  boost::json::object config;
+  if (life.has_health_check) config["Healthcheck"].emplace_object()["Test"] = {"CMD", "/check"};
+  boost::json::object image{{"Id", name}, {"Config", std::move(config)}};
+  if (!life.architecture.empty()) image["Architecture"] = life.architecture;
+  return {200, boost::json::serialize(image)};
 }
 
 Reply Images::pull(const Request& request, const ImageLife& life, core::Duration usual) {

@@ -1,13 +1,59 @@
 #include "io-sim/host/programs.hpp"
 
+#include <algorithm>
+#include <array>
+#include <charconv>
+
 #include "io-sim/host/secret_providers.hpp"
 #include "io-sim/outside/web.hpp"
+#include "io-sim/world.hpp"
 
 namespace io_sim {
 
 namespace world = core::world;
 
+// The host's own directories are not simulated, so only a path in an allocation directory can be missing.
+bool Programs::exists(const std::string& path) const {
+  const Host& host = link_.world().host(link_.node());
+  for (const auto& [alloc_id, tasks] : host.folders()) {
+    const std::size_t at = path.find('/' + alloc_id + '/');
+    if (at == std::string::npos) continue;
+    const std::string within = path.substr(at + alloc_id.size() + 2) + '/';
+    std::vector<std::string> all{"alloc/data/", "alloc/logs/", "alloc/tmp/"};
+    for (const std::string& task : tasks)
+      for (const char* const folder : {"/local/", "/secrets/", "/tmp/"}) all.push_back(task + folder);
+    for (auto file = host.files().lower_bound({alloc_id, ""});
+         file != host.files().end() && file->first.first == alloc_id; ++file)
+      all.push_back(file->first.second + '/');
+    return std::ranges::any_of(all, [&](const std::string& one) { return one.starts_with(within); });
+  }
+  return true;
+}
+
+// A container listens on its task's ports, from when the task is healthy for the first time.
+CommandResult Programs::read_sockets(const std::string& cgroup_file) const {
+  const Engine* const engine = link_.world().engine(link_.node());
+  if (engine == nullptr) return {.exit_code = 1};
+  for (const auto& [id, container] : engine->containers()) {
+    const HostTask* const task = tasks_.running(container.launch.key);
+    if (cgroup_file != "/proc/" + std::to_string(container.pid) + "/cgroup" || !container.runs() || task == nullptr)
+      continue;
+    CommandResult out{.output = "0::/docker/" + id + "\n  sl  local_address rem_address   st\n"};
+    if (link_.now() - task->runs_since >= task->life.healthy_after)
+      for (const std::uint16_t port : task->own_ports) {
+        std::array<char, 4> hex{};
+        char* const end = std::to_chars(hex.data(), hex.data() + hex.size(), port, 16).ptr;
+        out.output += "   0: 00000000:" + std::string(hex.data(), end) + " 00000000:0000 0A\n";
+      }
+    return out;
+  }
+  return {.exit_code = 1};
+}
+
 CommandResult Programs::run_on_host(const world::RunProgram& program) const {
+  if (program.argv.size() == 3 && program.argv[0] == "test") return {.exit_code = exists(program.argv[2]) ? 0 : 1};
+  if (program.argv.size() > 3 && program.argv[0] == "cat" && program.argv[2].ends_with("/cgroup"))
+    return read_sockets(program.argv[2]);
   if (program.argv.size() < 2 || program.argv[0] != "cat") return run_command(program.argv, true);
   const std::string& path = program.argv.back();
   if (const auto found = machinery_.files.find(path); found != machinery_.files.end()) return {.output = found->second};

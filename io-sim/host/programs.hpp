@@ -20,6 +20,8 @@ class Programs {
 
  private:
   CommandResult run_on_host(const core::world::RunProgram& program) const;
+  bool exists(const std::string& path) const;
+  CommandResult read_sockets(const std::string& cgroup_file) const;
 
   AgentLink& link_;
   const Machinery& machinery_;

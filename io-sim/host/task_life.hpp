@@ -90,7 +90,9 @@ struct FetchLife {
 struct ImageLife {
   std::optional<core::Duration> pulls_in{};  // defaults to the engine's pull time
   bool missing = false;
-  bool present = false;  // the image is already on the host
+  bool present = false;           // the image is already on the host
+  bool has_health_check = false;  // the engine reports its containers as unhealthy while their tasks fail checks
+  std::string architecture{};     // empty if the engine does not tell
 };
 
 }  // namespace io_sim

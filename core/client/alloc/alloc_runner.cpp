@@ -9,6 +9,7 @@
 #include "core/client/services/consul_link.hpp"
 #include "core/client/volumes/volumes.hpp"
 #include "core/model/event_details.hpp"
+#include "core/model/event_reason.hpp"
 #include "core/model/run_result.hpp"
 #include "core/model/serving.hpp"
 
@@ -205,10 +206,10 @@ void AllocRunner::name_server_moved(Turn& turn) {
 
 void AllocRunner::tell_tasks(Turn& turn, const TasksTold& request) {
   if (request.in_turn && (is<Stopping>() || ended())) return;
-  const model::TaskEvent restart =
-      task_event::restart_signaled(request.in_turn        ? "User requested all tasks to restart"
-                                   : request.task.empty() ? "User requested running tasks to restart"
-                                                          : "User requested task to restart");
+  const auto reason = request.in_turn        ? model::EventReason::user_restarts_all
+                      : request.task.empty() ? model::EventReason::user_restarts_running
+                                             : model::EventReason::user_restarts_task;
+  const model::TaskEvent restart = task_event::restart_signaled(model::event_text(reason));
   for (auto& [name, task] : tasks_.all()) {
     const bool is_meant = request.in_turn ? !is_poststop(task.spec())
                                           : task.is_running() && (request.task.empty() || request.task == name);
@@ -224,7 +225,7 @@ void AllocRunner::tell_tasks(Turn& turn, const TasksTold& request) {
 }
 
 void AllocRunner::check_failed(Turn& turn, const std::string& task, const std::string& check) {
-  model::TaskEvent why = task_event::restart_signaled(fmt::format("healthcheck: check \"{}\" unhealthy", check));
+  model::TaskEvent why = task_event::restart_signaled(model::event_text(model::EventReason::check_failed, check));
   why.details[model::event_detail::failed_check] = check;
   for (auto& [name, one] : tasks_.all()) {
     const bool prepares = has_hook(one.spec(), "prestart") && !is_sidecar(one.spec());
@@ -232,6 +233,13 @@ void AllocRunner::check_failed(Turn& turn, const std::string& task, const std::s
       one.feed(turn, TaskRunner::RestartRequested{.event = why, .by_policy = true, .with_group = task.empty()});
   }
   advance(turn);
+}
+
+void AllocRunner::port_checked(Turn& turn, const std::string& task, std::int32_t port, bool is_answered) {
+  bool has_changed = false;
+  for (auto& [name, one] : tasks_.all())
+    if (task.empty() ? !one.spec().lifecycle : task == name) has_changed |= one.port_checked(turn, port, is_answered);
+  if (has_changed) advance(turn);
 }
 
 void AllocRunner::set_health(Turn& turn, bool is_healthy, const std::map<std::string, std::string>& reasons) {
@@ -411,7 +419,8 @@ bool AllocRunner::start_tasks(Turn& turn) {
   if (ended()) return false;
   bool moved = false;
   for (auto& [name, task] : tasks_.all()) moved = task.recover_if_possible(turn) || moved;
-  if (!folder_.is_whole() || !network_.is_ready()) return moved;
+  if (!folder_.is_whole()) return moved;
+  // A task waits for its driver before it waits for the network, which that driver may have to create.
   for (auto& [name, task] : tasks_.all()) moved = task.prepare_if_possible(turn) || moved;
   return moved || (has_network() && tasks_.start_next(turn, is<Stopping>()));
 }

@@ -60,6 +60,8 @@ class AllocRunner {
   /// Restarts `task` under its restart policy after a check has failed too often. For a group check, `task` is empty
   /// and all running tasks restart, except unfinished prestart tasks.
   void check_failed(Turn& turn, const std::string& task, const std::string& check);
+  /// See Task::port_checked. `task` is empty for all main tasks.
+  void port_checked(Turn& turn, const std::string& task, std::int32_t port, bool is_answered);
   /// Records the allocation's deployment health. `reasons` maps the name of each unhealthy task to an explanation.
   void set_health(Turn& turn, bool is_healthy, const std::map<std::string, std::string>& reasons);
   /// Records the checks that do not pass. Does nothing if nothing changes.

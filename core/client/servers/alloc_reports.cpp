@@ -36,6 +36,8 @@ void AllocReports::on(Turn& turn, const ImpairmentChanged& changed) {
 
 bool AllocReports::is_stranded(const model::Allocation& alloc) const {
   if (alloc.terminal() || alloc.is_migrating()) return false;
+  if (const AllocRunner* const runner = allocs_.find(alloc.id); runner != nullptr && has_lost_its_engine(*runner))
+    return true;
   return (is_impaired_ && could_start_elsewhere(alloc)) || has_lost_its_address(alloc, addresses_.of_host) ||
          (is_confined_ && !addresses_.of_host.empty() && is_on_wrong_network(alloc, addresses_.offered));
 }

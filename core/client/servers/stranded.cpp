@@ -1,12 +1,28 @@
 #include "core/client/servers/stranded.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "core/base/address.hpp"
+#include "core/client/alloc/alloc_runner.hpp"
 #include "core/client/node/node_networks.hpp"
+#include "core/model/event_details.hpp"
 #include "core/model/host_ports.hpp"
 
 namespace core::client {
+namespace {
+
+// A task that was lost has the exit code -1. Its container may still run, as with live restore.
+bool is_known_to_be_stopped(const model::TaskState& task) {
+  for (const model::TaskEvent& event : task.events | std::views::reverse) {
+    if (event.type == "Started") return false;
+    if (event.type == "Terminated")
+      return event.exit_code != -1 || event.details.contains(model::event_detail::interrupted);
+  }
+  return !task.started_at.is_set();
+}
+
+}  // namespace
 
 // Batch work that has begun is left to its restart and reschedule policies, because a move would repeat it.
 bool could_start_elsewhere(const model::Allocation& alloc) {
@@ -19,6 +35,16 @@ bool could_start_elsewhere(const model::Allocation& alloc) {
            return !task.lifecycle && state != alloc.task_states.end() &&
                   state->second.state == model::TaskRunState::pending;
          });
+}
+
+bool has_lost_its_engine(const AllocRunner& runner) {
+  const auto tasks = runner.tasks().all() | std::views::values;
+  if (std::ranges::none_of(tasks, &Task::has_lost_its_engine) || !could_start_elsewhere(runner.alloc())) return false;
+  const auto& disk = runner.alloc().job->find_group(runner.alloc().task_group)->ephemeral_disk;
+  if (disk && disk->sticky && !disk->migrate) return false;
+  return std::ranges::all_of(tasks, [](const Task& task) {
+    return task.abilities().files != drivers::Files::image || is_known_to_be_stopped(task.runner().state());
+  });
 }
 
 std::set<std::string> addresses_of(const world::HostFingerprinted& host) {

@@ -11,8 +11,14 @@
 
 namespace core::client {
 
+class AllocRunner;
+
 /// Whether the allocation waits for a start that another node could make. No task starts on an impaired node.
 bool could_start_elsewhere(const model::Allocation& alloc);
+
+/// Whether a task has waited too long for its container engine, and the allocation can move without a loss: it could
+/// start elsewhere, none of its containers may still run, and it keeps no data on this node.
+bool has_lost_its_engine(const AllocRunner& runner);
 
 /// The addresses of all the host's interfaces, also of those that the node does not offer.
 std::set<std::string> addresses_of(const world::HostFingerprinted& host);

@@ -87,6 +87,15 @@ std::string verb_of(std::string method) {
   return method;
 }
 
+// Returns the port behind `reached` in the task's own network, or 0 if the check may go somewhere else.
+std::int32_t inner_port_of(const TaskPlace& place, const ReachedAt& reached) {
+  for (const model::AllocatedPort& port : place.alloc.allocated_resources.shared.ports)
+    if (port.host_ip == reached.host && port.value == reached.port) return port.to > 0 ? port.to : port.value;
+  const bool is_inside = (place.alloc.network_status && place.alloc.network_status->address == reached.host) ||
+                         (place.handle != nullptr && place.handle->address == reached.host);
+  return is_inside && !reached.host.empty() ? reached.port : 0;
+}
+
 Finding refused(const world::CallHttp& question, std::string_view error) {
   return {.output = fmt::format("nomad: {} \"{}\": {}", verb_of(question.method), question.url, error)};
 }
@@ -133,6 +142,7 @@ void add_checks(const TaskPlace& place, const std::vector<model::Service>& servi
                      .on_update = check.on_update,
                      .interval = one.interval,
                      .restart = check.check_restart};
+      if (reached && check.type != "script") one.watched.inner_port = inner_port_of(place, *reached);
       if (namesakes > 1)
         one.watched.service_id = instance_id(place.alloc, task.empty() ? "group-" + place.group.name : task, service);
       if (check.type == "http") one.question = http_question(check, address, agent_version);

@@ -192,8 +192,11 @@ void Checks::found(Now now, Number number, const Finding& finding) {
   if (one.streak < threshold && one.passes != finding.success) return;
   one.passes = finding.success;
   one.result.status = finding.success ? "success" : "failure";
-  outcomes_.push_back(
-      {one.alloc_id, one.result.id, finding.success ? CheckStatus::passing : CheckStatus::critical, one.asked_at});
+  outcomes_.push_back({.alloc_id = one.alloc_id,
+                       .check_id = one.result.id,
+                       .status = finding.success ? CheckStatus::passing : CheckStatus::critical,
+                       .asked_at = one.asked_at,
+                       .is_answered = finding.success || finding.status_code != 0});
 }
 
 Instant Checks::deadline() const {

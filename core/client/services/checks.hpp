@@ -41,6 +41,7 @@ class Checks {
     CheckStatus status = CheckStatus::unknown;  // unknown if the check changed and its result is stale
     Instant asked_at{};
     bool cannot_run = false;  // `status` and `asked_at` mean nothing
+    bool is_answered = true;  // false if it has failed without an HTTP status
   };
 
   /// Replaces an allocation's checks. Unchanged checks keep their results. An empty list stops checking the allocation.

@@ -94,6 +94,9 @@ void HealthWatch::take_outcome(Turn& turn, const Checks::Outcome& outcome) {
   if (one.check.is_in_consul) return;
   one.check.cannot_run = outcome.cannot_run;
   if (outcome.cannot_run) return;
+  if (AllocRunner* const runner = allocs_.find(outcome.alloc_id);
+      runner != nullptr && one.check.inner_port != 0 && outcome.status != CheckStatus::unknown)
+    runner->port_checked(turn, one.check.subject, one.check.inner_port, outcome.is_answered);
   take_status(turn, outcome.alloc_id, one, outcome.status, outcome.asked_at);
   // Failures during the grace period are ignored, so run the check again as soon as the period ends.
   const Instant grace_ends = one.failures.grace_ends(one.check);

@@ -1,6 +1,7 @@
 // The fields of a Nomad or Consul check that allocation health and `check_restart` need.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -34,6 +35,7 @@ struct WatchedCheck {
   std::string service_id{};  // see model::UnhealthyCheck
   bool is_initial = false;   // Consul has not run the check since it was registered, so `status` is no result
   bool cannot_run = false;   // the agent lacked the resources for the last run, so `status` is that of an earlier one
+  std::int32_t inner_port = 0;  // the port that it reaches in the task's own network; 0 if that is unknown
 
   bool restarts() const { return restart && restart->limit > 0; }
   bool allows_health() const {

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/log_lines.hpp"
 #include "core/client/alloc/lifecycle.hpp"
 #include "core/client/alloc/shared_cores.hpp"
 #include "core/client/node/drivers.hpp"
@@ -15,6 +16,8 @@
 #include "core/client/task/task_event.hpp"
 #include "core/describe/text.hpp"
 #include "core/model/core_ranges.hpp"
+#include "core/model/event_reason.hpp"
+#include "core/model/task_findings.hpp"
 
 namespace core::client {
 namespace {
@@ -22,10 +25,13 @@ namespace {
 constexpr drivers::Abilities no_abilities{};
 constexpr Duration default_kill_timeout = 5s;
 constexpr Duration slow_recovery = 2s;
-constexpr Duration driver_timeout = 5min;             // how long a start waits for the container engine or the plugin
-constexpr Duration slow_start = 5min;                 // a start may include an image pull
-constexpr std::string_view stored_variable = "env:";  // prefix of "NAME=value" in StoredTask::steps
-constexpr std::string_view stored_user = "user:";     // prefix of the dynamic user's ID there
+constexpr Duration driver_timeout = 5min;      // how long a start waits for the container engine or the plugin
+constexpr Duration engine_restart_time = 30s;  // a longer wait lets the allocation move to another node
+constexpr Duration first_port_test = 10s;      // most programs listen within this time of their start
+constexpr Duration port_test_interval = 30s;
+constexpr Duration slow_start = 5min;                    // a start may include an image pull
+constexpr std::string_view stored_variable = "env:";     // prefix of "NAME=value" in StoredTask::steps
+constexpr std::string_view stored_user = "user:";        // prefix of the dynamic user's ID there
 constexpr std::string_view stored_restart = "restart:";  // prefix of RestartGate::reason() there
 
 Variables stored_variables(const StoredTask& stored) {
@@ -144,6 +150,7 @@ void Task::feed(Turn& turn, const TaskRunner::Event& event) {
   if (!was_dead && is_dead()) {
     carry_out(turn, TaskRunner::StopPreparing{});  // stop the watches of a dead task
   } else if (base::holds_alternative<TaskRunner::Started>(event) && !is_dead()) {
+    port_test_at_ = turn.now.instant + first_port_test;
     follow_shared_cores(turn);
     with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
   }
@@ -201,7 +208,8 @@ void Task::follow_restart_turn(Turn& turn, const model::RestartTurn* before) {
   if (runner_.state().restart_max_parallel == 0) return;
   const auto& given = placement_.alloc.desired_transition.restart_turn;
   if (given != nullptr && !given->halted.empty() && (before == nullptr || before->halted != given->halted))
-    note(turn, task_event::of_source("Template", "Rolling restart halted: " + given->halted));
+    note(turn, task_event::of_source("Template",
+                                     model::event_text(model::EventReason::rolling_restart_halted, given->halted)));
   input_changed(turn, StepInput::restart_turn);
 }
 
@@ -217,17 +225,47 @@ bool Task::waits_for_driver() const {
   return !facilities_.drivers.is_detected(spec_->driver) || (!is_time_over && facilities_.drivers.is_away(*spec_));
 }
 
+void Task::end_wait_for_driver() {
+  driver_awaited_until_.reset();
+  engine_overdue_at_ = Instant::never();
+  is_engine_overdue_ = false;
+}
+
+bool Task::has_lost_its_engine() const { return is_engine_overdue_ && facilities_.drivers.is_away(*spec_); }
+
+bool Task::port_checked(Turn& turn, std::int32_t port, bool is_answered) {
+  if (!is_running() || runner_.is_ending() || handle_.container.empty()) return false;
+  if (is_answered) {
+    const auto open = model::open_findings(runner_.state());
+    const auto closed = open.find(model::event_detail::closed_port);
+    if (closed == open.end() || closed->second.details.at(closed->first) != std::to_string(port)) return false;
+    note(turn,
+         task_event::driver_message(fmt::format("The container answers on port {}", port), {{closed->first, ""}}));
+    return true;
+  }
+  if (turn.now.instant < port_test_at_) return false;
+  port_test_at_ = turn.now.instant + port_test_interval;
+  facilities_.drivers.use(turn, spec_->driver, [&](drivers::Driver& driver, drivers::Out& out) {
+    driver.test_port(turn.now, key(), port, out);
+  });
+  return false;
+}
+
 bool Task::prepare_if_possible(Turn& turn) {
   if (!waits_to_prepare_ || prefetch_.is_busy()) return false;
   if (waits_for_driver()) {
     if (driver_awaited_until_ || !facilities_.drivers.is_detected(spec_->driver)) return false;
     driver_awaited_until_ = turn.now.instant + driver_timeout;
-    note(turn, task_event::driver_message(abilities().is_external ? "Waiting for the driver's plugin to respond"
-                                                                  : "Waiting for the container engine to respond",
-                                          {}));
+    if (abilities().is_external) {
+      note(turn, task_event::driver_message("Waiting for the driver's plugin to respond", {}));
+    } else {
+      engine_overdue_at_ = turn.now.instant + engine_restart_time;
+      note(turn, task_event::driver_message("Waiting for the container engine to respond",
+                                            {{model::event_detail::engine_unreachable, "true"}}));
+    }
     return true;
   }
-  if (driver_awaited_until_ != Instant::never()) driver_awaited_until_.reset();
+  if (driver_awaited_until_ != Instant::never()) end_wait_for_driver();
   if (!network_.admits_tasks()) return false;
   waits_to_prepare_ = false;
   prepared_.reset();
@@ -261,6 +299,12 @@ void Task::wake(Turn& turn) {
       with_steps(turn, [&](StepTurn& steps) { preparation_.started(steps); });
   }
   if (driver_awaited_until_ && *driver_awaited_until_ <= turn.now.instant) driver_awaited_until_ = Instant::never();
+  if (engine_overdue_at_ <= turn.now.instant) {
+    engine_overdue_at_ = Instant::never();
+    is_engine_overdue_ = true;
+    note(turn, task_event::driver_message(
+                   "The container engine has not responded for " + describe::duration_text(engine_restart_time), {}));
+  }
   if (prefetch_.retry_at <= turn.now.instant) prefetch_.retry_at = Instant::never();
   if (restart_gate_.wake(turn)) has_changes_ = true;
   if (preparation_.deadline() <= turn.now.instant) with_steps(turn, [&](StepTurn& steps) { preparation_.wake(steps); });
@@ -271,7 +315,7 @@ Instant Task::deadline() const {
   return is_dead()
              ? Instant::never()
              : std::min({runner_.deadline(), preparation_.deadline(), restart_gate_.deadline(), prefetch_.retry_at,
-                         assume_running_at_, driver_awaited_until_.value_or(Instant::never())});
+                         assume_running_at_, engine_overdue_at_, driver_awaited_until_.value_or(Instant::never())});
 }
 
 StoredTask Task::stored() const {
@@ -419,7 +463,7 @@ void Task::carry_out(Turn&, const TaskRunner::Prepare&) { waits_to_prepare_ = tr
 void Task::carry_out(Turn& turn, const TaskRunner::StopPreparing&) {
   prefetch_ = {};
   waits_to_prepare_ = false;
-  driver_awaited_until_.reset();
+  end_wait_for_driver();
   with_steps(turn, [&](StepTurn& steps) { preparation_.stop(steps); });
 }
 
@@ -435,7 +479,7 @@ void Task::carry_out(Turn& turn, const TaskRunner::KillNow&) {
 }
 
 void Task::carry_out(Turn& turn, const TaskRunner::Emitted& emitted) {
-  log(turn, "Task event",
+  log(turn, log_line::task_event,
       {{"type", emitted.event.type},
        {"msg", emitted.event.display_message},
        {"failed", emitted.event.fails_task ? "true" : "false"}});

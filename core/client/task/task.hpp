@@ -50,6 +50,9 @@ class Task final : StepHost {
   void forget_files() { preparation_.forget_stored(); }
   /// Moves a running task without reserved cores to the current shared cores.
   void follow_shared_cores(Turn& turn);
+  /// Call with each result of a check of `port`, in the task's own network. If the port stays unanswered, the driver
+  /// looks at where the task listens. Returns false if the task's state is unchanged.
+  bool port_checked(Turn& turn, std::int32_t port, bool is_answered);
   /// Lets the driver clean up. Call once the task's terminal state is persisted.
   void release_driver(Turn& turn);
   void wake(Turn& turn);
@@ -72,6 +75,8 @@ class Task final : StepHost {
   /// True if the task has no process and is not starting one.
   bool is_idle() const { return runner_.dead() || runner_.waiting() || runner_.rests() || waits_to_prepare_; }
   bool waits_to_prepare() const { return waits_to_prepare_; }
+  /// True if the task's start has waited for its container engine for longer than a restart of the engine takes.
+  bool has_lost_its_engine() const;
   /// True while no driver knows the task, because the plugin that started it has not answered since the agent's start.
   bool waits_to_recover() const { return waits_to_recover_; }
   /// Returns the context for interpolating services and checks, including values from the steps and the driver.
@@ -91,6 +96,7 @@ class Task final : StepHost {
   void prefetch_failed(Turn& turn, const StepFailed& failure);
   void follow_wait(Turn& turn);
   bool waits_for_driver() const;
+  void end_wait_for_driver();
   bool has_wrong_driver() const;
   bool take_dynamic_user(Turn& turn);
   world::TaskHandle plan_run(Turn& turn);
@@ -136,6 +142,9 @@ class Task final : StepHost {
   bool waits_to_recover_ = false;                // the plugin of the task's driver has not answered yet
   bool has_unstored_run_ = false;                // the driver has a run, and has not been told that its end is on disk
   bool has_changes_ = false;
+  Instant engine_overdue_at_ = Instant::never();  // set during a wait for the engine, until `is_engine_overdue_` is
+  bool is_engine_overdue_ = false;
+  Instant port_test_at_ = Instant::never();  // the earliest time for the next Driver::test_port()
   TaskRunner::Awaited awaited_ = TaskRunner::Awaited::nothing;
   std::optional<PendingEvent> pending_;  // reports the wait for `awaited_` in the pending call list and the log
 };

@@ -1,9 +1,13 @@
 #include "core/client/task/task_event.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "core/client/task/restart_policy.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/event_reason.hpp"
+#include "core/model/task_findings.hpp"
 
 namespace core::client::task_event {
 namespace {
@@ -91,9 +95,7 @@ model::TaskEvent restart_signaled(std::string reason) {
 }
 
 model::TaskEvent signaling(const std::string& signal, std::string reason) {
-  std::string text = "Task being sent signal " + signal;
-  if (!reason.empty()) text += ": " + reason;
-  auto event = make("Signaling", std::move(text));
+  auto event = make("Signaling", model::signal_sent.with(reason.empty() ? signal : signal + ": " + reason));
   event.details = {{"task_signal", signal}, {"task_signal_reason", reason}};
   event.task_signal = signal;
   event.task_signal_reason = std::move(reason);
@@ -120,6 +122,7 @@ model::TaskEvent terminated(const Exit& exit) {
   event.details["signal"] = std::to_string(exit.signal);
   event.details["oom_killed"] = exit.oom_killed ? "true" : "false";
   if (!exit.message.empty()) event.details["exit_message"] = exit.message;
+  if (exit.interrupted) event.details[model::event_detail::interrupted] = "true";
   return event;
 }
 
@@ -178,11 +181,24 @@ model::TaskEvent restore_failed() {
   return make("Failed Restoring Task", "failed to restore task; will not run until server is contacted");
 }
 
+bool is_known_finding(const model::TaskState& state, const model::TaskEvent& event) {
+  const std::string key(model::finding_key(event));
+  if (key.empty() || key == model::event_detail::engine_unreachable) return false;  // each outage is told
+  const auto open = model::open_findings(state);
+  const auto known = open.find(key);
+  return known == open.end() ? event.details.at(key).empty() : known->second.details == event.details;
+}
+
 void append(model::TaskState& state, model::TaskEvent event) {
-  if (state.events.size() >= kept)
-    state.events.erase(state.events.begin(),
-                       state.events.begin() + static_cast<std::ptrdiff_t>(state.events.size() - kept + 1));
   state.events.push_back(std::move(event));
+  auto& events = state.events.write();
+  for (auto one = events.begin(); events.size() > kept && one != events.end();) {
+    const std::string key(model::finding_key(*one));
+    const bool is_open =
+        !key.empty() && !one->details.at(key).empty() &&
+        std::none_of(one + 1, events.end(), [&](const auto& later) { return later.details.contains(key); });
+    one = is_open ? one + 1 : events.erase(one);
+  }
 }
 
 }  // namespace core::client::task_event

@@ -18,6 +18,7 @@ struct Exit {
   std::int32_t signal = 0;
   bool oom_killed = false;
   std::string message;  // why nothing better is known
+  bool interrupted = false;
 };
 
 model::TaskEvent received();
@@ -52,7 +53,9 @@ model::TaskEvent leader_dead();
 model::TaskEvent main_tasks_dead();
 model::TaskEvent restore_failed();
 
-/// Appends `event`, dropping the oldest beyond `kept`.
+/// True for a finding (core/model/task_findings.hpp) that says nothing new.
+bool is_known_finding(const model::TaskState& state, const model::TaskEvent& event);
+/// Appends `event`, dropping the oldest beyond `kept`. Open findings are not dropped.
 void append(model::TaskState& state, model::TaskEvent event);
 
 }  // namespace core::client::task_event

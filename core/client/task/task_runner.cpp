@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/model/task_findings.hpp"
 
 namespace core::client {
 
@@ -177,14 +178,14 @@ void TaskRunner::on(Now now, const Exited& event, Effects& effects) {
   if (!may_have_process()) return;
   constexpr const char* interruption = "Interrupted by a shutdown of the machine or the container engine";
   if (event.interrupted && !is_ending()) {
-    emit(now, task_event::terminated({-1, 0, false, interruption}), effects);
+    emit(now, task_event::terminated({-1, 0, false, interruption, true}), effects);
     if (!is<Recovering>()) return start_again(now, "Restart after an interruption", config_.restart.delay, effects);
     state_.state = TaskRunState::pending;
     life_ = Waiting{};
     return emit(now, task_event::restore_failed(), effects);
   }
   // An external driver does not know how a task ended at a reboot.
-  if (event.interrupted && event.exit_code == -1) return ended(now, {-1, 0, false, interruption}, false, effects);
+  if (event.interrupted && event.exit_code == -1) return ended(now, {-1, 0, false, interruption, true}, false, effects);
   if (event.oom_killed) ++counts_.oom_kills;
   ended(now, {event.exit_code, event.signal, event.oom_killed, event.oom_killed ? "OOM Killed" : ""},
         event.exit_code == 0 && event.signal == 0 && !event.oom_killed && !event.interrupted, effects);
@@ -258,7 +259,13 @@ void TaskRunner::on(Now now, const SetupFailed& event, Effects& effects) {
   die(now, {}, effects);
 }
 
-void TaskRunner::on(Now now, const Noted& event, Effects& effects) { emit(now, event.event, effects); }
+void TaskRunner::on(Now now, const Noted& event, Effects& effects) {
+  // A task that is being stopped closes its ports and fails its checks, which is no finding.
+  const std::string_view finding = model::finding_key(event.event);
+  const bool is_of_run = finding == model::event_detail::closed_port || finding == model::event_detail::unhealthy_image;
+  if ((is_of_run && (is_ending() || dead())) || task_event::is_known_finding(state_, event.event)) return;
+  emit(now, event.event, effects);
+}
 
 void TaskRunner::on(Now now, const RestartTurnRequested& event, Effects& effects) {
   if (state_.state != TaskRunState::running || is_ending() || state_.restart_max_parallel == event.max_parallel) return;

@@ -96,7 +96,7 @@ void Task::carry_out(Turn& turn, const TaskRunner::Start&) {
   };
   // The network or the driver may have become unavailable during preparation.
   if (!network_.admits_tasks() || waits_for_driver()) return feed(turn, TaskRunner::Postponed{});
-  driver_awaited_until_.reset();
+  end_wait_for_driver();
   const model::Node& node = facilities_.node.get();
   const auto found = node.drivers.find(spec_->driver);
   const bool is_away = facilities_.drivers.is_away(*spec_);

@@ -43,6 +43,15 @@ std::string add_mount(Parts& parts, const Mount& mount, json::array& mounts) {
   return "";
 }
 
+// Docker creates a missing source of `volumes`, unlike that of a `mount` block.
+void add_source(Parts& parts, const engine::Bind& bind, std::string written) {
+  // Another user than root cannot tell a missing path from a hidden one.
+  if (!parts.host.is_root && !parts.paths.in_allocation(bind.source)) return;
+  const std::string own = engine::clean_path(parts.paths.task_folder()) + '/';
+  const bool stays_empty = (',' + bind.options + ',').contains(",ro,") && bind.source.starts_with(own);
+  parts.creation.sources.push_back({bind.source, std::move(written), bind.target, stays_empty});
+}
+
 bool is_mounted_by_job(const TaskConfig& config, const std::string& target) {
   return engine::binds_to(config.volumes, target) || std::ranges::count(config.mount, target, &Mount::target) > 0 ||
          std::ranges::count(config.mounts, target, &Mount::target) > 0;
@@ -71,6 +80,7 @@ std::string add_binds(Parts& parts) {
     bind->source = own_folders ? parts.paths.resolve(bind->source) : engine::clean_path(bind->source);
     if (!parts.paths.allow(bind->source, written))
       return fmt::format("volumes are not enabled; cannot mount host path: \"{}\"", written);
+    if (own_folders) add_source(parts, *bind, written.substr(0, written.find(':')));
     add(*bind);
   }
   parts.host_config["Binds"] = std::move(binds);

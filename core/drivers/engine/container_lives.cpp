@@ -4,12 +4,15 @@
 #include <fmt/format.h>
 
 #include "core/drivers/engine/containers.hpp"
+#include "core/model/event_details.hpp"
 
 namespace core::drivers::engine {
 namespace {
 
-constexpr Duration engine_timeout = 5min;  // a task is lost if its state is unknown for this long
-constexpr Duration inspect_interval = 5s;  // poll interval while the engine is unresponsive
+constexpr Duration engine_timeout = 5min;    // a task is lost if its state is unknown for this long
+constexpr Duration engine_boot_time = 1min;  // how long the engine may take to start after a reboot
+constexpr Duration inspect_interval = 5s;    // poll interval while the engine is unresponsive
+constexpr Duration first_health_read = 5s;
 constexpr Duration wait_pause = 100ms;
 constexpr Duration kill_pause = 1s;
 // Maximum time to wait for a task's logs to be written before its exit is reported.
@@ -41,8 +44,11 @@ void Containers::run(Turn& turn, Life& life) {
     const Life* const holder = life.joins_network ? find({life.plan.key.alloc_id, ""}) : nullptr;
     world::TaskHandle handle = holder != nullptr && life.addresses.address.empty() ? holder->addresses : life.addresses;
     handle.container = life.id;
+    // A reboot of this machine does not stop the containers of a remote engine.
+    if (api_.endpoint().starts_with("unix://")) handle.boot_id = host_.boot_id;
     tell(turn, world::TaskStarted{life.plan.key, std::move(handle)});
   }
+  if (life.image.has_health_check && !is_network(life)) life.health_due = turn.now.instant + first_health_read;
   collect(turn, life);
   wait(turn, life);
   for (const std::string& signal : std::exchange(life.signals, {})) send_signal(turn, life, signal);
@@ -84,6 +90,12 @@ void Containers::on_looked(Turn& turn, Life& life, const Answer& answer) {
     // The engine is not at fault, so the container is never lost for this. An exit is reported without its details.
     life.lost_at = Instant::never();
     if (!life.exit_code) return drift(turn, life, reason(answer));
+  } else if (answer.code == world::ErrorCode::not_connected && life.exit_code.value_or(-1) >= 0) {
+    return on_ended_without_engine(turn, life);
+  } else if (answer.code == world::ErrorCode::not_connected && !life.told &&
+             Epoch{life.addresses.boot_id, ""}.is_over(epoch()) &&
+             life.lost_at <= turn.now.instant + (engine_timeout - engine_boot_time)) {
+    return end(turn, life, world::TaskExited{life.plan.key, -1, 0, false, true});  // no container survives a reboot
   } else if (answer.status != 404 || broke(answer)) {
     return drift(turn, life, reason(answer));
   }
@@ -97,6 +109,7 @@ void Containers::on_found(Turn& turn, Life& life, const boost::json::value& cont
   if (!life.told) {  // a recovered container: fill in the state that a start would have set
     life.id = text_at(container, "/Id");
     life.image.stop_signal = text_at(container, "/Config/StopSignal");
+    life.image.has_health_check = !text_at(container, "/State/Health/Status").empty();
     life.plan.tty = flag_at(container, "/Config/Tty");
     life.plan.cores = text_at(container, "/HostConfig/CpusetCpus");
     life.epoch = Epoch::parse(text_at(container, fmt::format("/Config/Labels/{}", epoch_label)));
@@ -115,6 +128,7 @@ void Containers::on_found(Turn& turn, Life& life, const boost::json::value& cont
         turn, life,
         world::TaskExited{life.plan.key, static_cast<std::int32_t>(number_at(container, "/State/ExitCode")), 0,
                           flag_at(container, "/State/OOMKilled")});
+  life.exit_code.reset();
   if (watch_.is_current()) life.epoch = epoch();
   if (life.stage == Stage::adrift) return run(turn, life);
   if (life.killed) kill_now(turn, life);
@@ -127,7 +141,9 @@ void Containers::drift(Turn& turn, Life& life, const std::string& why) {
   // At startup, the Podman driver inspects containers before it has connected to the engine.
   const bool is_first_look = api_.is_podman() && !life.told && life.lost_at == Instant::never();
   if (!is_network(life) && !is_first_look && !std::exchange(life.said_waiting, true))
-    turn.out.news.emplace_back(Said{life.plan.key, "Waiting for the container engine to respond", {{"error", why}}});
+    turn.out.news.emplace_back(Said{life.plan.key,
+                                    "Waiting for the container engine to respond",
+                                    {{"error", why}, {model::event_detail::engine_unreachable, "true"}}});
   if (life.lost_at == Instant::never()) life.lost_at = turn.now.instant + engine_timeout;
   again(turn, life, inspect_interval, &Containers::look);
 }
@@ -191,6 +207,17 @@ void Containers::on_signalled(Turn& turn, Life& life, const Answer&) {
 
 Epoch Containers::epoch() const {
   return {host_.boot_id, watch_.is_current() ? dialect_.engine_run(watch_.facts()) : ""};
+}
+
+// The engine has reported the container's exit, and has stopped listening. An engine that shuts down does both.
+void Containers::on_ended_without_engine(Turn& turn, Life& life) {
+  world::TaskExited exit{life.plan.key, *life.exit_code, 0, false};
+  const bool stops_containers = !watch_.facts().empty() && !dialect_.engine_run(watch_.facts()).empty();
+  if (!stops_containers || life.killed || is_network(life)) return on_found_ended(turn, life, std::move(exit));
+  turn.out.news.emplace_back(
+      Said{life.plan.key, "The container engine has shut down", {{model::event_detail::engine_unreachable, "true"}}});
+  exit.interrupted = true;
+  end(turn, life, std::move(exit));
 }
 
 void Containers::on_found_ended(Turn& turn, Life& life, world::TaskExited exit) {

@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "core/drivers/engine/error_text.hpp"
+
 namespace core::drivers::engine {
 namespace {
 
@@ -60,6 +62,7 @@ void Containers::start(Turn& turn, Plan plan) {
 
 void Containers::prepare(Turn& turn, Life& life) {
   if (!life.plan.creation.profiles.empty()) return read_profile(turn, life);
+  if (!life.plan.creation.sources.empty()) return test_source(turn, life);
   images_.want(turn, life.plan.key, life.plan.image);
 }
 
@@ -118,6 +121,8 @@ void Containers::on_created(Turn& turn, Life& life, const Answer& answer) {
     life.id = text_at(body_of(answer), "/Id");
     if (life.killed) return refuse(turn, life, "the task was killed before it started", false);
     life.attempts = 0;
+    tell_missing_source(turn, life);
+    tell_foreign_image(turn, life);
     return launch(turn, life);
   }
   if (life.killed) return refuse(turn, life, "the task was killed before it started", false);
@@ -137,7 +142,7 @@ void Containers::on_created(Turn& turn, Life& life, const Answer& answer) {
     return again(turn, life, backoff(++life.attempts), &Containers::create);
   // A duplicate mount error is recoverable, because the volume may still be attached to the task's previous node.
   const bool recoverable = passes(answer) || cause_of(why) == Cause::duplicate_mount;
-  refuse(turn, life, "failed to create container: " + why, recoverable);
+  refuse(turn, life, cause_first("failed to create container: " + why), recoverable);
 }
 
 void Containers::on_name_taken(Turn& turn, Life& life, const Answer& answer) {
@@ -176,7 +181,8 @@ void Containers::on_launched(Turn& turn, Life& life, const Answer& answer) {
   }
   if (passes(answer) && life.attempts < max_attempts)
     return again(turn, life, backoff(++life.attempts), &Containers::launch);
-  refuse(turn, life, fmt::format("Failed to start container {}: {}", life.id, reason(answer)), passes(answer));
+  refuse(turn, life, cause_first(fmt::format("Failed to start container {:.12}: {}", life.id, reason(answer))),
+         passes(answer));
 }
 
 // A container gets its address when it starts, unless it uses the network of the host or of another container.
@@ -250,7 +256,7 @@ bool Containers::handle(Turn& turn, const Answer& answer) {
 void Containers::wake(Turn& turn) {
   std::vector<world::TaskKey> due;
   for (const auto& [key, life] : lives_)
-    if (std::min({life.due, life.lost_at, life.kill_due}) <= turn.now.instant) due.push_back(key);
+    if (std::min({life.due, life.lost_at, life.kill_due, life.health_due}) <= turn.now.instant) due.push_back(key);
   for (const world::TaskKey& key : due) {
     Life* const life = find(key);
     if (life == nullptr) continue;
@@ -259,6 +265,7 @@ void Containers::wake(Turn& turn) {
       continue;
     }
     if (life->kill_due <= turn.now.instant) kill_now(turn, *life);
+    if (life->health_due <= turn.now.instant) read_health(turn, *life);
     if (turn.now.instant < life->due) continue;
     life->due = Instant::never();
     (this->*life->next)(turn, *life);
@@ -267,7 +274,8 @@ void Containers::wake(Turn& turn) {
 
 Instant Containers::deadline() const {
   Instant next = Instant::never();
-  for (const auto& [key, life] : lives_) next = std::min({next, life.due, life.lost_at, life.kill_due});
+  for (const auto& [key, life] : lives_)
+    next = std::min({next, life.due, life.lost_at, life.kill_due, life.health_due});
   return next;
 }
 

@@ -49,6 +49,8 @@ class Containers {
   void recover(Turn& turn, const world::TaskKey& key, const world::TaskHandle& handle, const LogLimits& logs);
   void signal(Turn& turn, const world::TaskKey& key, const std::string& signal);
   void kill(Turn& turn, const world::TaskKey& key);
+  /// See Driver::test_port.
+  void test_port(Turn& turn, const world::TaskKey& key, std::int32_t port);
   void forget(Turn& turn, const world::TaskKey& key);
   /// Stops recovering a task that was found in another engine. Removes nothing and emits no events.
   void abandon(Turn& turn, const world::TaskKey& key);
@@ -119,6 +121,10 @@ class Containers {
     bool waits_for_network = false;
     bool joins_network = false;
     bool is_new_network = false;
+    std::optional<CreatedSource> missing_source;  // not reported yet
+    Instant health_due = Instant::never();        // when to read the result of the image's health check
+    std::optional<bool> is_healthy;               // the last such result that was reported
+    std::int32_t tested_port = 0;
   };
 
   Life* find(const world::TaskKey& key);
@@ -170,7 +176,16 @@ class Containers {
   void send_signal(Turn& turn, Life& life, const std::string& signal);
   void on_signalled(Turn& turn, Life& life, const Answer& answer);
 
+  // Tests whose results are task events; see findings.cpp.
+  void test_source(Turn& turn, Life& life);
+  static void tell_missing_source(Turn& turn, Life& life);
+  void tell_foreign_image(Turn& turn, const Life& life) const;
+  void read_health(Turn& turn, Life& life);
+  void on_health(Turn& turn, Life& life, const Answer& answer);
+  void on_port_owner(Turn& turn, Life& life, const Answer& answer);
+
   // Steps after the container has exited.
+  void on_ended_without_engine(Turn& turn, Life& life);
   Epoch epoch() const;
   void on_found_ended(Turn& turn, Life& life, world::TaskExited exit);
   void end(Turn& turn, Life& life, world::TaskExited exit);

@@ -20,12 +20,15 @@ namespace json = boost::json;
 
 HostFacts facts_of(const world::HostFingerprinted& host) {
   const auto cgroups = host.attributes.find("unique.cgroup.version");
+  const auto architecture = host.attributes.find("cpu.arch");
   return {.cpu_mhz = host.cpu_mhz,
           .cpu_cores = host.cpu_cores,
           .cgroup_v1 = cgroups != host.attributes.end() && cgroups->second == "v1",
           .all_cores = model::core_ranges(host.usable_cores),
           .boot_id = host.boot_id,
-          .has_systemd = host.has_systemd};
+          .has_systemd = host.has_systemd,
+          .is_root = host.is_root,
+          .architecture = architecture != host.attributes.end() ? architecture->second : ""};
 }
 
 json::object as_object(const Pairs& pairs) {

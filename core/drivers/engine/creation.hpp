@@ -36,8 +36,18 @@ struct HostFacts {
   std::string all_cores{};  // the cpuset of all cores, such as "0-3"
   std::string boot_id{};
   bool has_systemd = false;
+  bool is_root = false;
+  std::string architecture{};
 };
 HostFacts facts_of(const world::HostFingerprinted& host);
+
+/// The source of a bind mount, which the engine silently creates as a directory if it is missing.
+struct CreatedSource {
+  std::string path;
+  std::string written;  // as in the job
+  std::string target;
+  bool stays_empty = false;  // see model::event_detail::stays_empty
+};
 
 struct Creation {
   boost::json::object body;             // the request body, in the format of the driver's API
@@ -48,6 +58,7 @@ struct Creation {
   std::optional<boost::json::object> group_network;
   bool network_is_held = false;           // the network container exists and is shared with other drivers
   std::vector<std::string> joined_tasks;  // tasks in the group whose namespaces the container joins
+  std::vector<CreatedSource> sources{};   // those that have yet to be tested
 };
 
 /// Returns the container name for a task. A key without a task name refers to the pause container that owns the group's

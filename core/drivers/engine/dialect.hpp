@@ -30,6 +30,8 @@ struct Image {
   std::string id;
   std::string stop_signal;  // the image's STOPSIGNAL
   bool fetched = false;     // the driver fetched the image and may remove it
+  bool has_health_check = false;
+  std::string architecture{};  // as Go names it
 };
 
 class Dialect {

@@ -124,6 +124,11 @@ void EngineDriver::measure(Now now, const world::MeasureTask& what, Out& out) {
     sessions_.measure(turn, container, what);
 }
 
+void EngineDriver::test_port(Now now, const world::TaskKey& key, std::int32_t port, Out& out) {
+  Turn turn{now, out};
+  containers_.test_port(turn, key, port);
+}
+
 void EngineDriver::forget(Now now, const world::TaskKey& key, Out& out) {
   Turn turn{now, out};
   end_early_pulls(turn, key);
@@ -145,7 +150,9 @@ void EngineDriver::handle(Now now, const world::EngineAnswered& event, Out& out)
   Turn turn{now, out};
   api_.heard(event);
   const bool was_up = watch_.is_up();
-  if (watch_.handle(turn, event)) {
+  const bool is_of_watch = watch_.handle(turn, event);
+  if (!is_of_watch && event.code == world::ErrorCode::not_connected) watch_.on_not_connected(turn);
+  if (is_of_watch) {
     if (watch_.take_change()) out.news.emplace_back(found());
     if (watch_.is_up() && !was_up) containers_.on_engine_up(turn);
   } else if (!images_.handle(turn, event) && !containers_.handle(turn, event) && !execs_.handle(turn, event) &&

@@ -32,6 +32,7 @@ class EngineDriver : public Driver {
   void open_session(Now now, const world::OpenSession& session, Out& out) override;
   void tell_session(Now now, const SessionWord& word, Out& out) override;
   void measure(Now now, const world::MeasureTask& what, Out& out) override;
+  void test_port(Now now, const world::TaskKey& key, std::int32_t port, Out& out) override;
   void forget(Now now, const world::TaskKey& key, Out& out) override;
   void release_network(Now now, const std::string& alloc_id, Out& out) override;
   using Driver::handle;

@@ -99,6 +99,12 @@ void EngineWatch::gone(Turn& turn, const Answer& answer) {
   look_at_ = turn.now.instant + std::min(backoff(++failures_ + 3), longest_pause);
 }
 
+void EngineWatch::on_not_connected(Turn& turn) {
+  if (!is_current()) return;
+  if (look_at_ == Instant::never()) turn.out.world.emplace_back(world::EndEngineCall{call_});
+  look(turn, false);
+}
+
 void EngineWatch::wake(Turn& turn) {
   if (deadline() > turn.now.instant) return;
   if (look_at_ == Instant::never()) turn.out.world.emplace_back(world::EndEngineCall{call_});

@@ -19,6 +19,8 @@ class EngineWatch {
 
   void begin(Turn& turn);
   bool handle(Turn& turn, const Answer& answer);
+  /// Call when another call could not connect. An engine that shuts down closes its socket long before its streams.
+  void on_not_connected(Turn& turn);
   void wake(Turn& turn);
   Instant deadline() const;
 

@@ -151,7 +151,13 @@ void Images::ready(const world::TaskKey& key, const Answer& answer, bool fetched
   const std::string name = wishes_.at(key).name.text();
   if (fetched) held_[id].names.insert(short_name(name));
   wishes_.erase(key);
-  results_.push_back({key, {name, id, text_at(image, "/Config/StopSignal"), held_[id].fetched}, {}});
+  // Podman's own API has the health check at the top level.
+  const std::string test = text_at(image, "/Config/Healthcheck/Test/0") + text_at(image, "/Healthcheck/Test/0");
+  const bool is_checked = !test.empty() && !test.starts_with("NONE");
+  results_.push_back(
+      {key,
+       {name, id, text_at(image, "/Config/StopSignal"), held_[id].fetched, is_checked, text_at(image, "/Architecture")},
+       {}});
 }
 
 void Images::refuse(const world::TaskKey& key, std::string why, bool recoverable) {

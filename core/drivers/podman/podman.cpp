@@ -77,6 +77,9 @@ class Podman final : public Driver {
   void adjust(Now now, world::AdjustTask wanted, Out& out) override {
     use_each(now, places_of(wanted.key), out, [&](Socket& socket, Out& own) { socket.adjust(now, wanted, own); });
   }
+  void test_port(Now now, const world::TaskKey& key, std::int32_t port, Out& out) override {
+    use_each(now, places_of(key), out, [&](Socket& socket, Out& own) { socket.test_port(now, key, port, own); });
+  }
   void forget(Now now, const world::TaskKey& key, Out& out) override {
     use_each(now, places_of(key), out, [&](Socket& socket, Out& own) { socket.forget(now, key, own); });
     places_.erase(key);

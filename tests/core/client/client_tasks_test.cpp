@@ -100,8 +100,9 @@ TEST(ClientTasks, AnUnknownDriverAndABadConfigurationFailClearly) {
   EXPECT_EQ(rig.events("a1").back(), "Driver: Waiting for the container engine to respond");
   rig.run(5min);
   EXPECT_EQ(rig.told("a1").client_status, model::ClientStatus::failed);
-  EXPECT_EQ(rig.events("a1")[3], "Driver Failure: driver \"docker\" not found on this node");
-  EXPECT_EQ(rig.events("a1")[4], "Not Restarting: Error was unrecoverable");
+  EXPECT_EQ(rig.events("a1")[3], "Driver: The container engine has not responded for 30s");
+  EXPECT_EQ(rig.events("a1")[4], "Driver Failure: driver \"docker\" not found on this node");
+  EXPECT_EQ(rig.events("a1")[5], "Not Restarting: Error was unrecoverable");
   EXPECT_EQ(rig.told("a2").client_description, "Failed tasks");
   EXPECT_EQ(rig.events("a2")[2],
             "Failed Validation: failed to parse config: Missing required argument: The argument \"command\" is "

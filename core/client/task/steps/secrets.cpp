@@ -10,17 +10,22 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
 
 #include "core/base/base64.hpp"
 #include "core/base/text.hpp"
 #include "core/client/options.hpp"
 #include "core/client/task/secret_program.hpp"
+#include "core/client/task/secret_references.hpp"
 #include "core/client/task/steps/missing_inputs.hpp"
 #include "core/client/task/steps/sealed_file.hpp"
 #include "core/client/task/steps/template_inputs.hpp"
 #include "core/client/task/task_event.hpp"
+#include "core/describe/json.hpp"
 #include "core/describe/loose_json.hpp"
+#include "core/model/event_details.hpp"
+#include "core/model/event_reason.hpp"
 #include "core/template/print.hpp"
 
 namespace core::client {
@@ -104,13 +109,29 @@ std::string errors_without_output(const world::ProgramRan& ran, std::size_t max_
   return printed.apply(ran.errors.substr(0, max_bytes));
 }
 
+// Outside `config`, a reference without a value stays as written, as in Nomad. If all have values, the event withdraws
+// an earlier finding.
+model::TaskEvent unknown_secret_event(const model::Task& task, const TaskEnv& env) {
+  boost::json::array written;
+  for (const auto& [name, value] : task.env) written.emplace_back(value);
+  for (const auto& artifact : task.artifacts) written.push_back(describe::to_json(artifact));
+  for (const auto& mount : task.volume_mounts) written.push_back(describe::to_json(mount));
+  for (const auto& service : task.services) written.push_back(describe::to_json(service));
+  const std::string unknown = unknown_secret_in(env, written);
+  model::TaskEvent event = task_event::hook_message(
+      unknown.empty() ? "secrets: all references have values"
+                      : fmt::format("secrets: {} has no value, and stays as written", unknown));
+  event.details[model::event_detail::missing_secret] = unknown;
+  return event;
+}
+
 class SecretsStep final : public Step {
  public:
   void begin(StepTurn& turn) override {
     cancel(turn);
     task_waits_ = !turn.task_runs;
     told_.clear();
-    if (is_complete_) return finish(turn);
+    if (is_complete_ || turn.place.task.secrets.empty()) return finish(turn);
     if (task_waits_) return fetch(turn);
     file_.load(turn, [this](StepTurn& next, const boost::json::object& saved) {
       if (saved.empty()) return fetch(next);
@@ -248,7 +269,9 @@ class SecretsStep final : public Step {
     is_complete_ = true;
     for (const auto& [name, value] : values_) turn.secrets.add(value);
     turn.prepared.env.set_secrets(turn.place, values_);
-    if (task_waits_) turn.news.emplace_back(StepDone{});
+    if (!task_waits_) return;
+    turn.news.emplace_back(StepNoted{unknown_secret_event(turn.place.task, turn.prepared.env)});
+    turn.news.emplace_back(StepDone{});
   }
 
   // Reports the secrets that are still missing. The event type is "Template", as in Nomad, which implements `secret`
@@ -270,7 +293,7 @@ class SecretsStep final : public Step {
   }
 
   void fail(StepTurn& turn, const std::string& why) {
-    model::TaskEvent event = task_event::hook_failed("secrets: " + why);
+    model::TaskEvent event = task_event::hook_failed(model::event_text(model::EventReason::secrets_failed, why));
     event.details["message"] = event.message = event.display_message;
     cancel(turn);
     if (task_waits_) {
@@ -295,7 +318,11 @@ class SecretsStep final : public Step {
 
 }  // namespace
 
-bool wants_secrets(const model::TaskGroup&, const model::Task& task) { return !task.secrets.empty(); }
+// A task that has references but no `secret` block gets the step only for its finding.
+bool wants_secrets(const model::TaskGroup&, const model::Task& task) {
+  return !task.secrets.empty() ||
+         std::ranges::any_of(task.env, [](const auto& variable) { return variable.second.contains("${secret."); });
+}
 
 std::unique_ptr<Step> make_secrets_step(const StoredStep&) { return std::make_unique<SecretsStep>(); }
 

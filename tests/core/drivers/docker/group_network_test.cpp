@@ -134,7 +134,8 @@ TEST_F(GroupNetworks, ThatCannotBeMadeAreTheReasonWhyTheTaskDoesNotStart) {
   rig.pass(1min);
   ASSERT_FALSE(rig.news.empty());
   const std::string told = text_of(rig.news.back());
-  EXPECT_TRUE(told.starts_with("not started web: failed to create the group network: Failed to start")) << told;
+  EXPECT_TRUE(told.starts_with("not started web: failed to create the group network: simulated failure (Failed"))
+      << told;
   EXPECT_TRUE(rig.engine.containers().empty());
 }
 

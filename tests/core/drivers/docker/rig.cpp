@@ -63,6 +63,7 @@ void DockerRig::restart_agent() {
   host.cpu_mhz = 4000;
   host.cpu_cores = 4;
   host.is_root = true;
+  host.attributes["cpu.arch"] = "amd64";
   host.usable_cores = {0, 1, 2, 3};
   host.boot_id = boot_id;
   host.has_systemd = has_systemd;
