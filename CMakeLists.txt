@@ -109,7 +109,7 @@ endif()
 add_compile_options(-pthread)
 add_compile_definitions(BOOST_CONTAINER_DYN_LINK BOOST_CONTAINER_NO_LIB BOOST_JSON_DYN_LINK BOOST_JSON_NO_LIB FMT_SHARED)
 
-set(folders core/base core/crypto core/artifact core/describe core/world core/parts core/consul core/vault core/telemetry core/cron core/model core/hcl core/acl core/template core/cloud core/jobspec core/wire core/storage core/raft core/gossip
+set(folders core/base core/crypto core/artifact core/describe core/world core/parts core/consul core/vault core/telemetry core/cron core/model core/webhook core/hcl core/acl core/template core/cloud core/jobspec core/wire core/storage core/raft core/gossip
   core/state core/keyring core/trust core/scheduler core/server core/migration core/plugins core/drivers core/client core/adoption core/api core/agent io-real io-sim agent simulator)
 foreach(folder IN LISTS folders)
   add_subdirectory(${folder})
@@ -141,7 +141,7 @@ endif()
 # optimised there, which more than halves Clang's time for it.
 if(NOMAD_PROGRAMS AND (NOMAD_MUTANTS OR NOMAD_SANITIZE) AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT CMAKE_CXX_FLAGS MATCHES "-O0")
   nomad_targets_of(targets agent core/acl core/api core/artifact core/cloud core/consul core/cron core/drivers core/hcl core/jobspec
-    core/adoption core/migration core/plugins core/telemetry core/template core/vault core/wire/csi io-real)
+    core/adoption core/migration core/plugins core/telemetry core/template core/vault core/webhook core/wire/csi io-real)
   list(APPEND targets simulator_rehearse simulator_scenario simulator_shards simulator_try)
   foreach(target IN LISTS targets)
     target_compile_options(${target} PRIVATE -O0)

@@ -32,7 +32,7 @@ ALLOWED_SKIPS = "tests/allowed_skips.toml"
 RETRY_LABEL = "processes"
 REQUIRE_PRIVILEGES = "REQUIRE_PRIVILEGES"  # environment variable set by .ci/run and scripts/long-run
 # The responses of these versions of Consul and Vault are recorded for the test doubles in tests/e2e.
-PROGRAMS = {"consul": "1.7.3", "seaweedfs": "4.18", "traefik": "3.7.1", "vault": "2.0.1"}
+PROGRAMS = {"consul": "1.7.3", "ntfy": "2.21.0", "seaweedfs": "4.18", "traefik": "3.7.1", "vault": "2.0.1"}
 COMMANDS = {"seaweedfs": "weed"}  # where the command is not named after its package
 # ctest keeps 1 KiB of a passed test's output by default, and a skip can be reported anywhere in it.
 MAX_OUTPUT_BYTES = 1 << 28
@@ -85,7 +85,7 @@ def read_allowed_skips() -> list[AllowedSkip]:
 
 
 def provide_programs(prefix: pathlib.Path) -> None:
-    """Sets CONSUL_BIN, SEAWEEDFS_BIN, TRAEFIK_BIN and VAULT_BIN, unless they are already set or micromamba is missing.
+    """Sets CONSUL_BIN, NTFY_BIN, SEAWEEDFS_BIN, TRAEFIK_BIN and VAULT_BIN, unless they are already set or micromamba is missing.
 
     A failed installation does not stop the run. The tests that need the programs are skipped, which counts as a
     failure."""

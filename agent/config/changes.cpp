@@ -18,6 +18,10 @@ constexpr std::string_view reloadable[] = {"client.meta",
                                            "server.raft_snapshot_interval",
                                            "server.raft_snapshot_threshold",
                                            "server.raft_trailing_logs",
+                                           "telemetry.problem_heartbeat_url",
+                                           "telemetry.problem_webhook_format",
+                                           "telemetry.problem_webhook_token",
+                                           "telemetry.problem_webhook_url",
                                            "tls.ca_file",
                                            "tls.cert_file",
                                            "tls.http",
@@ -57,6 +61,10 @@ AgentConfig after_reload(AgentConfig running, const AgentConfig& read) {
   running.server.raft_snapshot_interval = read.server.raft_snapshot_interval;
   running.server.raft_snapshot_threshold = read.server.raft_snapshot_threshold;
   running.server.raft_trailing_logs = read.server.raft_trailing_logs;
+  running.telemetry.problem_heartbeat_url = read.telemetry.problem_heartbeat_url;
+  running.telemetry.problem_webhook_format = read.telemetry.problem_webhook_format;
+  running.telemetry.problem_webhook_token = read.telemetry.problem_webhook_token;
+  running.telemetry.problem_webhook_url = read.telemetry.problem_webhook_url;
   running.tls = read.tls;
   return running;
 }

@@ -37,9 +37,9 @@ bool is_secret(std::string name) {
   std::erase_if(name, [](char c) { return c == '_' || c == '-'; });
   name = core::base::lower_case(name);
   constexpr std::string_view ends[] = {
-      "token",  "secret",    "secretid",   "secretkey",  "password",    "encrypt",    "auth",       "submissionurl",
-      "apikey", "accesskey", "privatekey", "passphrase", "credentials", "credential", "passwd",     "pass",
-      "pwd",    "passwords", "tokens",     "secrets",    "apikeys",     "webhookurl", "copycommand"};
+      "token",  "secret",    "secretid",   "secretkey",  "password",    "encrypt",    "auth",        "submissionurl",
+      "apikey", "accesskey", "privatekey", "passphrase", "credentials", "credential", "passwd",      "pass",
+      "pwd",    "passwords", "tokens",     "secrets",    "apikeys",     "webhookurl", "copycommand", "heartbeaturl"};
   return std::ranges::any_of(ends, [&](std::string_view end) { return name.ends_with(end); });
 }
 
@@ -382,8 +382,11 @@ core::world::Reloaded reloaded(const AgentConfig& config, core::world::LogLevel 
           .rpc_tls = rpc_tls(config.tls),
           .api_tls = own_client(config.tls),
           .certificate_ends = config.managed ? core::WallTime{} : certificate_end(config.tls),
-          .settings =
-              core::world::ReloadedSettings{server.schedulers.count, server.schedulers.enabled, config.client.meta, ""},
+          .settings = core::world::ReloadedSettings{server.schedulers.count, server.schedulers.enabled,
+                                                    config.client.meta, "", config.telemetry.problem_webhook_url,
+                                                    config.telemetry.problem_webhook_token,
+                                                    config.telemetry.problem_webhook_format,
+                                                    config.telemetry.problem_heartbeat_url},
           .ca_ends = ca_end(config.tls)};
 }
 

@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "core/webhook/formats.hpp"
+
 namespace agent::config {
 namespace {
 
@@ -62,9 +64,17 @@ std::vector<std::string> telemetry_errors(const TelemetryConfig& block) {
   const Duration interval = block.in_memory_collection_interval.value_or(default_in_memory_interval);
   if (block.problem_interval && (*block.problem_interval < 100ms || *block.problem_interval > 1h))
     out.emplace_back("telemetry.problem_interval must be between 100ms and 1h");
-  if (const std::string& url = block.problem_webhook_url;
-      !url.empty() && !url.starts_with("http://") && !url.starts_with("https://"))
-    out.emplace_back("telemetry.problem_webhook_url must begin with http:// or https://");
+  for (const auto& [key, url] : {std::pair{"problem_webhook_url", block.problem_webhook_url},
+                                 {"problem_heartbeat_url", block.problem_heartbeat_url}})
+    if (!url.empty() && !url.starts_with("http://") && !url.starts_with("https://"))
+      out.push_back(fmt::format("telemetry.{} must begin with http:// or https://", key));
+  if (core::webhook::find_format(block.problem_webhook_format) == nullptr) {
+    std::string names;
+    for (const core::webhook::Format& format : core::webhook::formats())
+      names += fmt::format("{}{}", names.empty() ? "" : ", ", format.name);
+    out.push_back(fmt::format("telemetry.problem_webhook_format must be one of {}, not \"{}\"", names,
+                              block.problem_webhook_format));
+  }
   if (block.collection_interval < Duration{}) out.emplace_back("telemetry.collection_interval must not be negative");
   if (interval <= Duration{}) out.emplace_back("telemetry.in_memory_collection_interval must be greater than zero");
   if (interval > block.in_memory_retention_period.value_or(default_in_memory_retention))
@@ -101,6 +111,8 @@ core::telemetry::Config telemetry_config(const TelemetryConfig& block) {
   out.problem_interval = block.problem_interval.value_or(Duration{});
   out.problem_webhook_url = block.problem_webhook_url;
   out.problem_webhook_token = block.problem_webhook_token;
+  out.problem_webhook_format = block.problem_webhook_format;
+  out.problem_heartbeat_url = block.problem_heartbeat_url;
   out.task_metadata = block.include_alloc_metadata_in_metrics;
   out.metadata_keys = block.allowed_metadata_keys_in_metrics;
   return out;

@@ -36,6 +36,11 @@ void Settings::replace(Turn& turn, const world::ReloadedSettings& settings) {
     schedulers_ = schedulers;
     server_.feed(turn, server::SettingsChanged{.schedulers = schedulers});
   }
+  telemetry_ = config_.telemetry;
+  telemetry_->problem_webhook_url = settings.problem_webhook_url;
+  telemetry_->problem_webhook_token = settings.problem_webhook_token;
+  telemetry_->problem_webhook_format = settings.problem_webhook_format;
+  telemetry_->problem_heartbeat_url = settings.problem_heartbeat_url;
   boost::system::error_code error;
   if (boost::json::value shown = boost::json::parse(settings.shown, error); !error) shown_ = std::move(shown);
 }

@@ -18,6 +18,8 @@ class Settings {
 
   /// Returns the current configuration, as shown by /v1/agent/self.
   const boost::json::value& shown() const { return shown_ ? *shown_ : config_.shown; }
+  /// Returns the current `telemetry` block. A reload replaces its webhook and its heartbeat.
+  const core::telemetry::Config& telemetry() const { return telemetry_ ? *telemetry_ : config_.telemetry; }
 
   using Hooks = parts::Hooks<Routed<api::ReloadAgent>, world::Reloaded>;
   void on(Turn& turn, const Routed<api::ReloadAgent>& routed);
@@ -33,6 +35,7 @@ class Settings {
   // The values from the last reload. Unset before the first reload.
   std::optional<boost::json::value> shown_;
   std::optional<server::SchedulerWorkers> schedulers_;
+  std::optional<core::telemetry::Config> telemetry_;
 };
 
 }  // namespace core::agent

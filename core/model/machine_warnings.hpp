@@ -28,10 +28,13 @@ inline constexpr const char* ports_closed = "ports_closed";
 inline constexpr const char* backup_not_copied = "backup_not_copied";
 /// The IP address that a member of a managed cluster advertises, while none of its interfaces has it.
 inline constexpr const char* stale_address = "stale_address";
+/// The last error of the leader's requests to the problem webhook, and to the heartbeat URL.
+inline constexpr const char* webhook_fails = "webhook_fails";
+inline constexpr const char* heartbeat_fails = "heartbeat_fails";
 
 inline constexpr std::array all{
-    certificate_ends, ca_ends,        disk_low,      keys_locked,  backup_overdue,
-    superseded,       renewal_failed, stale_address, ports_closed, backup_not_copied,
+    certificate_ends, ca_ends,       disk_low,     keys_locked,       backup_overdue, superseded,
+    renewal_failed,   stale_address, ports_closed, backup_not_copied, webhook_fails,  heartbeat_fails,
 };
 
 /// Why a client's DNS server cannot listen. The client finds this itself, so it is not one of `all`.

@@ -51,11 +51,13 @@ struct Config {
   Duration problem_interval{};
   std::string problem_webhook_url{};
   std::string problem_webhook_token{};
+  std::string problem_webhook_format{};  // a name from core/webhook/formats.hpp; empty selects the default
+  std::string problem_heartbeat_url{};
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (host, host_in, prefixes, filter_default, prometheus, sinks, collection_interval,
                        in_memory_interval, in_memory_retention, process, dispatched_job_summaries, rpc_identity_labels,
                        hooks, task_metadata, metadata_keys, problem_interval, problem_webhook_url,
-                       problem_webhook_token))
+                       problem_webhook_token, problem_webhook_format, problem_heartbeat_url))
 
 }  // namespace core::telemetry

@@ -83,6 +83,10 @@ struct ReloadedSettings {
   std::vector<std::string> enabled_schedulers;
   std::map<std::string, std::string> client_meta;
   std::string shown;  // the configuration in force, as JSON for /v1/agent/self
+  std::string problem_webhook_url{};
+  std::string problem_webhook_token{};
+  std::string problem_webhook_format{};
+  std::string problem_heartbeat_url{};
 };
 /// Event: the configuration was read again. Of a server; zero leaves a setting as it is.
 struct Reloaded {
@@ -169,7 +173,9 @@ BOOST_DESCRIBE_STRUCT(Signalled, (), (signal, machine_stops))
 BOOST_DESCRIBE_STRUCT(Reloaded, (),
                       (log_level, raft_snapshot_threshold, raft_snapshot_interval, raft_trailing_logs, rpc_tls, api_tls,
                        certificate_ends, settings, ca_ends))
-BOOST_DESCRIBE_STRUCT(ReloadedSettings, (), (scheduler_count, enabled_schedulers, client_meta, shown))
+BOOST_DESCRIBE_STRUCT(ReloadedSettings, (),
+                      (scheduler_count, enabled_schedulers, client_meta, shown, problem_webhook_url,
+                       problem_webhook_token, problem_webhook_format, problem_heartbeat_url))
 BOOST_DESCRIBE_STRUCT(ReloadConfig, (), (token))
 BOOST_DESCRIBE_STRUCT(ReloadEnded, (), (token, error))
 BOOST_DESCRIBE_STRUCT(LogField, (), (key, value))

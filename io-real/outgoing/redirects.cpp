@@ -19,6 +19,7 @@ std::optional<core::world::CallHttp> redirected(const core::world::CallHttp& cal
   namespace urls = boost::urls;
   const bool repeats = answer.status == 307 || answer.status == 308;
   if (!answer.error.empty() || (!repeats && (answer.status < 301 || answer.status > 303))) return std::nullopt;
+  if (!repeats && call.method == "POST") return std::nullopt;
   const auto location = answer.headers.find("location");
   if (location == answer.headers.end() || has_login_secrets(call)) return std::nullopt;
   const auto from = urls::parse_uri(call.url);

@@ -54,7 +54,7 @@ bool call_site(AgentLink& link, const world::CallHttp& call) {
   const std::optional<Page> page = script ? script(call) : std::nullopt;
   if (!page) return false;
   link.call(http_call(link, Service("identity"), call, [token = call.token, page] {
-    return world::HttpAnswered{.token = token, .status = page->status, .body = page->body};
+    return world::HttpAnswered{.token = token, .status = page->status, .headers = page->headers, .body = page->body};
   }));
   return true;
 }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -35,6 +36,7 @@ bool is_healthy_at(const AgentLink& link, const std::string& address);
 struct Page {
   std::uint16_t status = 200;
   std::string body;
+  std::map<std::string, std::string> headers{};  // names in lower case
 };
 
 }  // namespace io_sim

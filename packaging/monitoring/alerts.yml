@@ -63,7 +63,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The problem webhook does not accept notifications."
-          description: "The leader's log has the error."
+          description: "Run nomad operator problems for the cause."
       - alert: NomadServerUnhealthy
         expr: nomad_nomad_autopilot_healthy == 0
         for: 5m

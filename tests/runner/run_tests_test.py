@@ -177,7 +177,7 @@ class RunnerTest(unittest.TestCase):
         self.run_tests(passes=True)
         self.run_tests(passes=True)
         calls = (self.root / "calls").read_text().splitlines()
-        self.assertEqual(len(calls), 4)
+        self.assertEqual(len(calls), 5)
         for call in calls:
             self.assertIn("--override-channels --channel conda-forge", call)
 

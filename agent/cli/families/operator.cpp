@@ -35,6 +35,7 @@ int raft_state(Call& call);
 int raft_transfer_leadership(Call& call);
 int operator_history(Call& call);
 int operator_problems(Call& call);
+int operator_webhook_test(Call& call);
 int operator_rebalance(Call& call);
 int scheduler_get_config(Call& call);
 int scheduler_set_config(Call& call);
@@ -122,12 +123,16 @@ constexpr Command operator_commands[] = {
      .run = gossip_keyring_use},
     {.name = "operator history",
      .arguments = options,
-     .synopsis = "Show who changed jobs and nodes, and when",
-     .help = "Lists recent changes of jobs and nodes, newest first, with the token that made each one (not in Nomad).\n"
-             "The author \"cluster\" marks automatic changes. It covers all namespaces unless one is given.",
+     .synopsis = "Show who changed jobs, nodes, variables and ACLs, and when",
+     .help =
+         "Lists recent changes of jobs, nodes, variables and ACL objects, and dispatches and logins, newest first,\n"
+         "with the token that made each one (not in Nomad). The author \"cluster\" marks automatic changes. It\n"
+         "covers all namespaces unless one is given.\n\n"
+         "It says what your token cannot read, and exits with 1 if that is the given namespace.",
      .run = operator_history,
      .examples =
-         "nomad operator history\nnomad operator history -job=web\nnomad operator history -node=client-1 -json"},
+         "nomad operator history\nnomad operator history -job=web\nnomad operator history -node=client-1 -json\n"
+         "nomad operator history -type=variable"},
     {.name = "operator metrics",
      .arguments = options,
      .synopsis = "Show the metrics of an agent",
@@ -195,7 +200,8 @@ constexpr Command operator_commands[] = {
      .synopsis = "Show what is wrong with jobs and nodes, by root cause",
      .help = "Lists the current problems of jobs and nodes with their causes, as the web UI's overview does (not in\n"
              "Nomad). Problems with one root cause are one entry. It covers all namespaces unless one is given.\n\n"
-             "Exits with 2 if a problem is critical.",
+             "Exits with 2 if a problem is critical. It says what your token cannot read, and exits with 1 if that is\n"
+             "the given namespace.",
      .run = operator_problems,
      .examples = "nomad operator problems\nnomad operator problems -namespace=shop -verbose\n"
                  "nomad operator problems -t '{{range .}}{{.Kind}} {{.JobCount}}{{println}}{{end}}'"},
@@ -337,6 +343,16 @@ constexpr Command operator_commands[] = {
      .help = "Prints the main tables of a snapshot file as JSON. Needs no agent.",
      .run = snapshot_state,
      .asks = false},
+    family("operator webhook", "Test the problem webhook"),
+    {.name = "operator webhook test",
+     .arguments = options,
+     .synopsis = "Send a test message to the problem webhook",
+     .help = "Makes the leader send a test message to telemetry.problem_webhook_url and a heartbeat to\n"
+             "telemetry.problem_heartbeat_url, and shows the responses (not in Nomad). Every server can become\n"
+             "the leader, so test the others with -server.\n\n"
+             "Exits with 2 if a receiver has not accepted its request.",
+     .run = operator_webhook_test,
+     .examples = "nomad operator webhook test\nnomad operator webhook test -server=server-2"},
 };
 
 }  // namespace

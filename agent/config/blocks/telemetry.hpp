@@ -51,6 +51,8 @@ struct TelemetryConfig {
   std::optional<Duration> problem_interval;
   std::string problem_webhook_url;
   std::string problem_webhook_token;
+  std::string problem_webhook_format{};
+  std::string problem_heartbeat_url{};
 };
 BOOST_DESCRIBE_STRUCT(TelemetryConfig, (),
                       (collection_interval, disable_hostname, use_node_name, publish_allocation_metrics,
@@ -62,6 +64,7 @@ BOOST_DESCRIBE_STRUCT(TelemetryConfig, (),
                        circonus_api_app, circonus_api_url, circonus_submission_interval, circonus_submission_url,
                        circonus_check_id, circonus_check_force_metric_activation, circonus_check_instance_id,
                        circonus_check_search_tag, circonus_check_tags, circonus_check_display_name, circonus_broker_id,
-                       circonus_broker_select_tag, problem_interval, problem_webhook_url, problem_webhook_token))
+                       circonus_broker_select_tag, problem_interval, problem_webhook_url, problem_webhook_token,
+                       problem_webhook_format, problem_heartbeat_url))
 
 }  // namespace agent::config

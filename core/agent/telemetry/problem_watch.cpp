@@ -5,61 +5,42 @@
 #include <set>
 #include <utility>
 
-#include <fmt/format.h>
-#include <boost/json/serialize.hpp>
-
 #include "core/agent/world_calls.hpp"
-#include "core/base/backoff.hpp"
+#include "core/model/machine_warnings.hpp"
 
 namespace core::agent {
 namespace {
-
-using ProblemRows = std::vector<state::Ref<model::AnnouncedProblem>>;
 
 constexpr int misses_to_resolve = 4;
 constexpr std::size_t max_open_problems = 1000;
 constexpr std::size_t max_resolved_problems = 500;  // that wait for the webhook
 constexpr std::size_t max_problems_written = 200;   // after one scan
-constexpr std::size_t max_problems_posted = 200;
-constexpr std::size_t max_summary_lines = 10;
-constexpr int intervals_between_posts = 4;
-constexpr int max_intervals_between_retries = 32;
-constexpr Duration webhook_timeout = 10s;
+constexpr int scans_between_heartbeats = 4;
+constexpr int heartbeat_failures_to_warn = 3;
 
 state::SnapshotEntry problem_entry(model::AnnouncedProblem row) {
   return {state::AnnouncedProblemRecord{std::make_shared<const model::AnnouncedProblem>(std::move(row))}};
 }
 
-// Chat services show the member "text", and ignore the others.
-std::string webhook_body(const std::string& region, const ProblemRows& rows) {
-  boost::json::array problems;
-  std::string text;
-  for (const auto& row : rows) {
-    problems.push_back(api::announcement_json(*row));
-    if (problems.size() > max_summary_lines) continue;
-    const char* const severity = row->critical ? "critical" : "warning";
-    const std::string subject = row->job_id.empty() ? row->machine : row->job_id + "@" + row->namespace_;
-    text += fmt::format("[{}] {} ({}): {}\n", row->resolved_at.is_set() ? "resolved" : severity, row->title,
-                        subject.empty() ? region : subject, row->cause);
-  }
-  if (rows.size() > max_summary_lines) text += fmt::format("and {} more\n", rows.size() - max_summary_lines);
-  return boost::json::serialize(
-      boost::json::object{{"text", text}, {"Region", region}, {"Problems", std::move(problems)}});
-}
-
 }  // namespace
 
 bool ProblemWatch::settle(Turn& turn) {
-  const Duration interval = config_.telemetry.problem_interval;
-  if (interval == Duration{} || !server_ || !server_->is_established())
+  const bool is_wanted = config_.telemetry.problem_interval != Duration{} && server_ && server_->is_established();
+  if (is_wanted == leading_.has_value()) return false;
+  if (is_wanted)
+    leading_.emplace(config_, table_, turn.now.instant);
+  else
     leading_.reset();
-  else if (!leading_)
-    leading_.emplace(table_, turn.now.instant + interval);
-  return false;
+  return update_warnings(turn);
 }
 
 void ProblemWatch::wake(Turn& turn) {
-  if (deadline() > turn.now.instant) return;
+  if (!leading_) return;
+  if (leading_->sender.deadline() <= turn.now.instant) post(turn);
+  if (leading_->scan_at <= turn.now.instant) scan(turn);
+}
+
+void ProblemWatch::scan(Turn& turn) {
   leading_->scan_at = turn.now.instant + config_.telemetry.problem_interval;
   if (leading_->scan.has_open()) return;
   const auto scan = std::make_shared<api::ProblemScan>();
@@ -71,14 +52,28 @@ void ProblemWatch::wake(Turn& turn) {
           return later.log(world::LogLevel::warn, "nomad", "the search for problems has exceeded its budget");
         }
         take(later.now, std::move(*scan));
+        const auto view = later.view();
+        use(view->telemetry());
+        const bool has_webhook = !view->telemetry().problem_webhook_url.empty();
         // The first row ends the chance to roll back an upgrade, so the cluster does not take that step unasked.
-        if (server_->state().keeps_history() || !config_.telemetry.problem_webhook_url.empty()) store(later);
+        if (server_->state().keeps_history() || has_webhook) store(later, has_webhook);
         post(later);
+        beat(later);
       });
 }
 
-ProblemRows ProblemWatch::rows() const {
-  ProblemRows out;
+// A reload may have changed the settings.
+void ProblemWatch::use(const core::telemetry::Config& settings) {
+  if (leading_->sender.use(
+          {settings.problem_webhook_url, settings.problem_webhook_token, settings.problem_webhook_format}))
+    leading_->post.cancel_all();
+  if (settings.problem_heartbeat_url == leading_->heartbeat.url) return;
+  leading_->heartbeat = {settings.problem_heartbeat_url};
+  leading_->beat.cancel_all();
+}
+
+webhook::Rows ProblemWatch::rows() const {
+  webhook::Rows out;
   server_->state().rows<state::AnnouncedProblems>("", [&](const auto& row) {
     out.push_back(row);
     return true;
@@ -104,12 +99,8 @@ void ProblemWatch::take(Now now, api::ProblemScan scan) {
   leading_->last = std::move(scan);
 }
 
-bool ProblemWatch::is_delivered(const model::AnnouncedProblem& row) const {
-  const auto found = leading_->delivered.find(row.id);
-  return row.delivered || (found != leading_->delivered.end() && found->second == row.modify_index);
-}
-
-void ProblemWatch::store(Turn& turn) {
+void ProblemWatch::store(Turn& turn, bool has_webhook) {
+  const webhook::Sender& sender = leading_->sender;
   state::PutRows put{.time = turn.now.wall};
   state::DeleteRows gone{.time = turn.now.wall};
   const auto is_open = [&](const std::string& id) {
@@ -119,13 +110,12 @@ void ProblemWatch::store(Turn& turn) {
   std::size_t resolved = 0;
   for (const auto& row : rows()) {
     if (row->resolved_at.is_set()) {
-      const bool is_done =
-          config_.telemetry.problem_webhook_url.empty() || is_delivered(*row) || ++resolved > max_resolved_problems;
+      const bool is_done = !has_webhook || sender.is_delivered(*row) || ++resolved > max_resolved_problems;
       if (is_done && !is_open(row->id)) gone.rows.push_back(problem_entry({.id = row->id}));
       continue;
     }
     stored_open.insert(row->id);
-    if (is_open(row->id) && is_delivered(*row) == row->delivered) continue;
+    if (is_open(row->id) && sender.is_delivered(*row) == row->delivered) continue;
     model::AnnouncedProblem changed = *row;
     changed.delivered = is_open(row->id);
     if (!is_open(row->id)) changed.resolved_at = turn.now.wall;
@@ -148,44 +138,47 @@ void ProblemWatch::write(Turn& turn, state::Command command) {
 }
 
 void ProblemWatch::post(Turn& turn) {
-  const core::telemetry::Config& config = config_.telemetry;
-  if (config.problem_webhook_url.empty() || leading_->webhook.has_open() || leading_->post_at > turn.now.instant)
+  if (auto call = leading_->sender.take_due(turn.now, rows()))
+    ask(turn, leading_->post, std::move(*call), 2 * webhook::request_timeout,
+        [this](Turn& later, const world::HttpAnswered& answer) {
+          if (const auto error = leading_->sender.answered(later.now, answer))
+            later.log(world::LogLevel::warn, "nomad", "the problem webhook failed, and will be retried",
+                      {{"error", *error}});
+          update_warnings(later);
+        });
+  update_warnings(turn);
+}
+
+void ProblemWatch::beat(Turn& turn) {
+  Heartbeat& heartbeat = leading_->heartbeat;
+  if (heartbeat.url.empty() || leading_->beat.has_open() || !leading_->sender.warning().empty()) return;
+  if (heartbeat.scans_to_skip > 0) {
+    --heartbeat.scans_to_skip;
     return;
-  ProblemRows due = rows();
-  std::erase_if(leading_->delivered,
-                [&](const auto& one) { return server_->state().row<state::AnnouncedProblems>(one.first) == nullptr; });
-  std::erase_if(due, [&](const auto& row) { return is_delivered(*row); });
-  if (due.empty()) return;
-  std::ranges::stable_sort(due, {},
-                           [](const auto& row) { return std::pair(row->resolved_at.is_set(), !row->critical); });
-  due.resize(std::min(due.size(), max_problems_posted));
-  world::CallHttp call{.method = "POST",
-                       .url = config.problem_webhook_url,
-                       .headers = {{"Content-Type", {"application/json"}}},
-                       .body = webhook_body(config_.region, due),
-                       .timeout = webhook_timeout,
-                       .answer_limit = 1024,
-                       .to_service = true};
-  if (!config.problem_webhook_token.empty()) call.headers["Authorization"] = {"Bearer " + config.problem_webhook_token};
-  ask(turn, leading_->webhook, std::move(call), 2 * webhook_timeout,
-      [this, due](Turn& later, const world::HttpAnswered& answer) {
-        const Duration interval = config_.telemetry.problem_interval;
-        if (answer.status / 100 == 2) {
-          for (const auto& row : due) leading_->delivered[row->id] = row->modify_index;
-          leading_->failed_posts = 0;
-          leading_->post_at = later.now.instant + intervals_between_posts * interval;
-          return;
+  }
+  ask(turn, leading_->beat, webhook::heartbeat_request(heartbeat.url), 2 * webhook::request_timeout,
+      [this, &heartbeat](Turn& later, const world::HttpAnswered& answer) {
+        if (webhook::verdict_of(answer) == webhook::Verdict::accepted) {
+          heartbeat = {heartbeat.url, scans_between_heartbeats - 1};
+        } else if (++heartbeat.failures == heartbeat_failures_to_warn) {
+          heartbeat.warning = webhook::failure_text(answer, {heartbeat.url});
+          later.log(world::LogLevel::warn, "nomad", "the heartbeat failed, and will be retried",
+                    {{"error", heartbeat.warning}});
         }
-        const base::Backoff backoff{interval, max_intervals_between_retries * interval};
-        leading_->post_at = later.now.instant + backoff.after(leading_->failed_posts++);
-        // The path of a webhook's URL is often its secret.
-        std::string error = answer.error.empty() ? fmt::format("status {}", answer.status) : answer.error;
-        const std::string& url = config_.telemetry.problem_webhook_url;
-        if (const std::size_t at = error.find(url); at != std::string::npos)
-          error.replace(at, url.size(), "<redacted>");
-        later.log(world::LogLevel::warn, "nomad", "the problem webhook failed, and will be retried",
-                  {{"error", error}});
+        update_warnings(later);
       });
+}
+
+bool ProblemWatch::update_warnings(Turn& turn) {
+  namespace key = model::machine_warning;
+  bool has_changed = false;
+  for (const auto& [name, text] : {std::pair{key::webhook_fails, leading_ ? leading_->sender.warning() : ""},
+                                   {key::heartbeat_fails, leading_ ? leading_->heartbeat.warning : ""}}) {
+    if (std::exchange(warnings_[name], text) == text) continue;
+    turn.notify(WarningChanged{name, text});
+    has_changed = true;
+  }
+  return has_changed;
 }
 
 void ProblemWatch::add_metrics(Now /*now*/, std::vector<base::Metric>& out) const {
@@ -195,7 +188,7 @@ void ProblemWatch::add_metrics(Now /*now*/, std::vector<base::Metric>& out) cons
   };
   add("nomad.problems.critical", leading_->last->critical, {});
   add("nomad.problems.warning", leading_->last->warnings, {});
-  add("nomad.problems.webhook_failures", leading_->failed_posts, {});
+  add("nomad.problems.webhook_failures", leading_->sender.failures_in_a_row(), {});
   for (const auto& [namespace_, job] : leading_->last->jobs_down)
     add("nomad.problems.job_down", 1, {{"namespace", namespace_}, {"job", job}});
   std::map<base::Metric::Labels, int> open;

@@ -17,6 +17,7 @@
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
 
+#include "core/base/base64.hpp"
 #include "io-real/net/go_error.hpp"
 #include "io-real/net/http/dialer.hpp"
 #include "io-real/net/http/response_reader.hpp"
@@ -180,6 +181,8 @@ std::string OpenHttp::build_request() {
       else
         headers += name + ": " + value + "\r\n";
     }
+  if (url.has_userinfo() && !what_.headers.contains("Authorization"))
+    headers += "Authorization: Basic " + core::base::to_base64(url.user() + ":" + url.password()) + "\r\n";
   out_ = what_.method + " " + target + " HTTP/1.1\r\nHost: " + host_header + "\r\n" + headers;
   if (!what_.body.empty() || what_.method == "POST" || what_.method == "PUT")
     out_ += "Content-Length: " + std::to_string(what_.body.size()) + "\r\n";

@@ -82,7 +82,8 @@ class SinksTest(TelemetryCase):
 
     def test_wrong_settings_are_refused_by_key(self) -> None:
         for line in ('statsd_address = "local host"', 'datadog_address = "localhost:99999"', 'prefix_filter = ["nomad.raft"]',
-                     'in_memory_collection_interval = "2m"', 'problem_interval = "1ms"', 'problem_webhook_url = "chat"'):
+                     'in_memory_collection_interval = "2m"', 'problem_interval = "1ms"', 'problem_webhook_url = "chat"',
+                     'problem_webhook_format = "irc"', 'problem_heartbeat_url = "ping"'):
             path = self.write("wrong.hcl", f'data_dir = "{self.folder}"\nserver {{ enabled = true }}\ntelemetry {{ {line} }}\n')
             code, output, errors = support.run(["config", "validate", path])
             self.assertEqual(code, 1, line)

@@ -25,6 +25,12 @@ TEST(Redirects, RepeatTheRequestOrMakeAGetOfIt) {
   EXPECT_EQ(after(put, 307, "not a URL"), "final");
 }
 
+TEST(Redirects, NeverMakeAGetOfAPost) {
+  const CallHttp post{.method = "POST", .url = "http://a.test/x", .body = "b"};
+  for (const std::uint16_t status : {301, 302, 303}) EXPECT_EQ(after(post, status, "/z"), "final");
+  EXPECT_EQ(after(post, 308, "/z"), "POST http://a.test/z b");
+}
+
 TEST(Redirects, KeepSecretsSafe) {
   EXPECT_EQ(after({.url = "https://a.test/"}, 307, "http://a.test/"), "final");
   EXPECT_EQ(after({.url = "http://a.test/"}, 307, "ftp://a.test/"), "final");
