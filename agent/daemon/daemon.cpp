@@ -182,10 +182,12 @@ io_real::loop::LoopConfig loop_config(const AgentConfig& config, const config::A
     file.keep_files = static_cast<std::size_t>(config.log_rotate_max_files);
     out.log.file = file;
   }
-  if (const config::AuditSink sink = config.audit_.only_sink(); config.audit_.enabled == true)
+  if (const config::AuditSink sink = config.audit_.only_sink(); config.audit_.enabled == true) {
     out.audit = {sink.path.empty() ? config.data_dir + "/audit/audit.log" : sink.path, sink.rotate_duration,
                  static_cast<std::uint64_t>(sink.rotate_bytes), static_cast<std::size_t>(sink.rotate_max_files),
                  *config::audit_mode(sink)};
+    out.is_audit_enforced = sink.delivery_guarantee == "enforced";
+  }
   out.http_limits.large_body = {std::string(core::api::archive_route), core::api::max_archive_body_bytes};
   if (config.limits.http_max_conns_per_client)
     out.http_limits.connections_per_ip = static_cast<std::size_t>(*config.limits.http_max_conns_per_client);

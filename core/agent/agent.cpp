@@ -155,6 +155,12 @@ class Agent::Assembly final : public Dispatcher {
     return turn.steps;
   }
   Instant deadline() const { return clock_.outside(own_deadline()); }
+  std::unique_ptr<api::View> view_between_events(Now now) {
+    now.instant = clock_.inside(now.instant);
+    world::Effects none;
+    Turn turn{now, none, *this};
+    return view(turn);
+  }
 
   void notify(Turn& turn, const Notice& notice) override {
     base::visit([&](const auto& what) { parts_.tell(turn, what); }, notice);
@@ -254,5 +260,6 @@ world::Phase Agent::phase() const {
 
 const server::Server* Agent::server() const { return assembly_->get<ServerHalf>().get(); }
 const client::Client* Agent::client() const { return assembly_->get<ClientHalf>().get(); }
+std::unique_ptr<const api::View> Agent::view(Now now) const { return assembly_->view_between_events(now); }
 
 }  // namespace core::agent

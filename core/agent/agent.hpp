@@ -26,6 +26,10 @@
 #include "core/telemetry/config.hpp"
 #include "core/world/machine.hpp"
 
+namespace core::api {
+class View;
+}
+
 namespace core::agent {
 
 /// The Consul beside an agent.
@@ -139,6 +143,8 @@ class Agent final : public world::Machine {
   /// For reports and checkers; null where the agent has no such half.
   const server::Server* server() const;
   const client::Client* client() const;
+  /// What the API reads, so that a checker can call api::route() without an event. It is valid until the next event.
+  std::unique_ptr<const api::View> view(Now now) const;
 
  private:
   class Assembly;

@@ -19,6 +19,8 @@ class Clock {
   Duration advance(Now& now, base::FunctionRef<Instant()> deadline);
   /// Converts an instant from this clock to the shell's.
   Instant outside(Instant own) const { return own == Instant::never() ? own : own + total_paused_; }
+  /// Converts an instant from the shell's clock to this one.
+  Instant inside(Instant shells) const { return shells + -total_paused_; }
 
  private:
   std::optional<Instant> last_;  // time of the last event

@@ -50,8 +50,9 @@ BOOST_DESCRIBE_STRUCT(RunHistory, (),
 struct Author {
   std::string accessor_id{};  // empty without an ACL token
   std::string name{};         // of the token, workload or node at that time
+  std::string subject{};      // the `sub` claim of the login that made the token; level 6
 };
-BOOST_DESCRIBE_STRUCT(Author, (), (accessor_id, name))
+BOOST_DESCRIBE_STRUCT(Author, (), (accessor_id, name, subject))
 
 enum class HistoryKind {
   submitted,
@@ -83,28 +84,59 @@ enum class HistoryKind {
   dependencies_met,
   dependencies_failed,
   not_needed,
-  discarded
+  discarded,
+  // Level 6: the other topics.
+  dispatched,
+  variable_written,
+  variable_deleted,
+  logged_in,
+  acl_bootstrapped,
+  token_written,
+  token_deleted,
+  policy_written,
+  policy_deleted,
+  role_written,
+  role_deleted,
+  auth_method_written,
+  auth_method_deleted,
+  binding_rule_written,
+  binding_rule_deleted
 };
 BOOST_DESCRIBE_ENUM(HistoryKind, submitted, scaled, stopped, purged, reverted, held, released, launched, alloc_stopped,
                     deployed, deployment_failed, promoted, paused, resumed, rescheduled, preempted, drain_started,
                     drain_completed, drain_cancelled, node_eligible, node_ineligible, node_down, node_disconnected,
-                    node_ready, node_purged, dependencies_met, dependencies_failed, not_needed, discarded)
+                    node_ready, node_purged, dependencies_met, dependencies_failed, not_needed, discarded, dispatched,
+                    variable_written, variable_deleted, logged_in, acl_bootstrapped, token_written, token_deleted,
+                    policy_written, policy_deleted, role_written, role_deleted, auth_method_written,
+                    auth_method_deleted, binding_rule_written, binding_rule_deleted)
 
-/// One change of a job or a node. It holds names and numbers, but no other part of a job and no operator's message.
+/// Each topic has its own share of the history, so that frequent changes do not displace those of another topic.
+enum class HistoryTopic { job, node, dispatch, variable, login, acl };
+BOOST_DESCRIBE_ENUM(HistoryTopic, job, node, dispatch, variable, login, acl)
+inline constexpr std::size_t history_topic_count = 6;
+
+/// One change. It holds names and numbers, but no other part of an object, no secret and no operator's message.
 struct HistoryEntry {
   HistoryKind kind = HistoryKind::submitted;
-  std::string namespace_{};   // empty for a node
-  std::string subject_id{};   // of the job or node
+  std::string namespace_{};   // empty for a node, a login or an ACL object
+  std::string subject_id{};   // of the job, node or ACL object, or a variable's path
   std::uint64_t version = 0;  // of the job
-  std::string detail{};       // a node's name, a scaled group, a stopped allocation or why a deployment failed
-  std::int64_t from = 0;      // the count before scaling
+  std::string detail{};       // a name, a scaled group, a stopped allocation, a child, or why a deployment failed
+  std::int64_t from = 0;      // the count before scaling, or the last modify index of a variable or ACL object
   std::int64_t to = 0;        // the count after scaling, the version reverted to, or a number of allocations
   std::shared_ptr<const Author> author{};  // null if the cluster acted by itself
   std::int64_t time = 0;                   // Unix nanoseconds
   std::uint64_t index = 0;
   std::uint64_t position = 0;  // among the entries with this index
 
-  bool is_of_node() const { return namespace_.empty(); }
+  HistoryTopic topic() const {
+    if (kind == HistoryKind::dispatched) return HistoryTopic::dispatch;
+    if (kind == HistoryKind::variable_written || kind == HistoryKind::variable_deleted) return HistoryTopic::variable;
+    if (kind == HistoryKind::logged_in) return HistoryTopic::login;
+    if (kind >= HistoryKind::acl_bootstrapped && kind <= HistoryKind::binding_rule_deleted) return HistoryTopic::acl;
+    return namespace_.empty() ? HistoryTopic::node : HistoryTopic::job;
+  }
+  bool is_of_node() const { return topic() == HistoryTopic::node; }
 };
 BOOST_DESCRIBE_STRUCT(HistoryEntry, (),
                       (kind, namespace_, subject_id, version, detail, from, to, author, time, index, position))

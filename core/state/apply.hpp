@@ -25,6 +25,8 @@ class Apply {
   Applied run(const Command& command);
   /// Call before run() to record changes and the results of runs.
   void keep_history() { keeps_history_ = true; }
+  /// Call as well to record dispatches. The commands of the other topics have an author only from that level on.
+  void keep_full_history() { keeps_full_history_ = true; }
   /// As given, or later: a restored state may be of a longer log.
   std::uint64_t index() const { return index_; }
 
@@ -197,7 +199,9 @@ class Apply {
   void record(model::HistoryEntry entry);
   /// Also gives the version its author's token, and a stop its time. Call before the version is stored.
   void record_version(model::Job& job);
-  /// Call these two before the row changes.
+  /// Call these four before the row changes.
+  void record_rows(const std::vector<SnapshotEntry>& rows, bool are_deleted);
+  void record_variable(const ChangeVariable& command, const model::Variable* before);
   void record_node(const model::Node& node);
   void record_deployment(const model::Deployment& deployment, const model::DeploymentChange& change);
   void record_plan(const ApplyPlanResult& plan);
@@ -240,6 +244,7 @@ class Apply {
   const Command* command_ = nullptr;
   CommandAuthor author_;
   bool keeps_history_ = false;
+  bool keeps_full_history_ = false;
   std::uint64_t recorded_ = 0;  // history entries of this command
   Applied applied_;
   // Jobs whose allocations or evaluations changed, and whether one of the latter was removed.

@@ -152,6 +152,7 @@ struct SetClusterMetadata {
   WallTime time;
   /// Makes this an entry of level 5, which starts the history. `cluster_id` may then be empty.
   bool starts_history = false;
+  bool starts_full_history = false;  // makes this an entry of level 6, from which on all topics are recorded
 };
 /// How the leader is to keep the set of servers. `enforce_index`: refuse unless the stored one's modify_index is this.
 struct SetAutopilotConfig {
@@ -263,23 +264,27 @@ struct DeleteNodePool {
 struct PutRows {
   std::vector<SnapshotEntry> rows;
   WallTime time;
+  CommandAuthor author{};  // level 6
 };
 /// Of the rows, only what their keys are made of counts. Those that are gone already are passed over.
 struct DeleteRows {
   std::vector<SnapshotEntry> rows;
   WallTime time;
+  CommandAuthor author{};  // level 6
 };
 /// The first token, which may do everything. Refused when there was one, unless `reset_index` is that of its making.
 struct BootstrapAcl {
   model::AclToken token;
   std::uint64_t reset_index = 0;
   WallTime time;
+  CommandAuthor author{};  // level 6
 };
 /// A variable is written, removed or locked. With an index or a lock that does not fit it is refused.
 struct ChangeVariable {
   model::VariableChange change = model::VariableChange::set;
   model::Variable variable;  // its modify_index is the one that `cas` wants
   WallTime time;
+  CommandAuthor author{};  // level 6
 };
 /// Replaces the latest rebalance. Refused while that one is running.
 struct StartRebalance {
@@ -339,7 +344,7 @@ BOOST_DESCRIBE_STRUCT(ApplyPlanResult, (),
 BOOST_DESCRIBE_STRUCT(ClientReport, (), (node_id, life, number))
 BOOST_DESCRIBE_STRUCT(UpdateAllocsFromClient, (), (allocs, evals, time, reports))
 BOOST_DESCRIBE_STRUCT(UpdateDesiredTransition, (), (transitions, evals, time, chosen_at_index, author, waits_for_slot))
-BOOST_DESCRIBE_STRUCT(SetClusterMetadata, (), (cluster_id, time, starts_history))
+BOOST_DESCRIBE_STRUCT(SetClusterMetadata, (), (cluster_id, time, starts_history, starts_full_history))
 BOOST_DESCRIBE_STRUCT(SetAutopilotConfig, (), (config, enforce_index, time))
 BOOST_DESCRIBE_STRUCT(RestoreSnapshot, (), (restore_id, part, last, entries, time, new_index))
 BOOST_DESCRIBE_STRUCT(UpdateDeployment, (),
@@ -353,10 +358,10 @@ BOOST_DESCRIBE_STRUCT(HoldJob, (), (namespace_, job_id, held, launched_until, ev
 BOOST_DESCRIBE_STRUCT(SetSchedulerConfig, (), (config, enforce_index, time))
 BOOST_DESCRIBE_STRUCT(PutNodePool, (), (pool, time))
 BOOST_DESCRIBE_STRUCT(DeleteNodePool, (), (name, time))
-BOOST_DESCRIBE_STRUCT(PutRows, (), (rows, time))
-BOOST_DESCRIBE_STRUCT(DeleteRows, (), (rows, time))
-BOOST_DESCRIBE_STRUCT(BootstrapAcl, (), (token, reset_index, time))
-BOOST_DESCRIBE_STRUCT(ChangeVariable, (), (change, variable, time))
+BOOST_DESCRIBE_STRUCT(PutRows, (), (rows, time, author))
+BOOST_DESCRIBE_STRUCT(DeleteRows, (), (rows, time, author))
+BOOST_DESCRIBE_STRUCT(BootstrapAcl, (), (token, reset_index, time, author))
+BOOST_DESCRIBE_STRUCT(ChangeVariable, (), (change, variable, time, author))
 BOOST_DESCRIBE_STRUCT(StartRebalance, (), (rebalance, time))
 BOOST_DESCRIBE_STRUCT(MoveChange, (), (move, status, description, alloc_id))
 BOOST_DESCRIBE_STRUCT(UpdateRebalance, (), (rebalance_id, moves, status, description, evals, chosen_at_index, time))

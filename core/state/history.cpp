@@ -1,4 +1,6 @@
 // Records the history of changes (README.md, "History").
+#include <concepts>
+
 #include "core/base/utf8.hpp"
 #include "core/state/apply.hpp"
 #include "core/state/shortlists.hpp"
@@ -7,11 +9,12 @@ namespace core::state {
 namespace {
 
 using Kind = model::HistoryKind;
+using Topic = model::HistoryTopic;
 
 // Every server must drop the same entries, so other limits need a new level.
 constexpr std::size_t max_entries_of_subject = 50;
 constexpr std::size_t max_entries_of_jobs = 4'000;
-constexpr std::size_t max_entries_of_nodes = 1'000;
+constexpr std::size_t max_entries_of_other_topic = 1'000;
 constexpr std::size_t max_detail_bytes = 256;
 
 // The author of a version whose command has none, because it waited or was proposed before the history began.
@@ -21,6 +24,23 @@ CommandAuthor submitter_of(const Tables& tables, const model::Job& job) {
   return std::make_shared<const model::Author>(std::move(author));
 }
 
+std::string key_prefix(Topic topic) {
+  constexpr std::string_view letters = "jndvla";
+  static_assert(letters.size() == model::history_topic_count);
+  return {letters[static_cast<std::size_t>(topic)]};
+}
+
+// An entry takes only the ID and the name of an ACL object, and neither is a secret.
+template <class Row>
+model::HistoryEntry acl_entry(Kind kind, std::string id, const Row& row) {
+  model::HistoryEntry entry{.kind = kind, .subject_id = std::move(id)};
+  if constexpr (std::same_as<Row, model::BindingRule>)
+    entry.detail = row.auth_method;
+  else
+    entry.detail = row.name;
+  return entry;
+}
+
 std::string subject_key(const model::HistoryEntry& entry) {
   return pair_key(job_key(entry.namespace_, entry.subject_id), history_key(entry));
 }
@@ -28,20 +48,34 @@ std::string subject_key(const model::HistoryEntry& entry) {
 }  // namespace
 
 std::string history_key(const model::HistoryEntry& entry) {
-  return (entry.is_of_node() ? "n" : "j") + sortable(entry.index) + sortable(entry.position);
+  return key_prefix(entry.topic()) + sortable(entry.index) + sortable(entry.position);
 }
 
 void Tables::index(const Ref<model::HistoryEntry>& entry) {
-  (entry->is_of_node() ? history_by_node_ : history_by_job_).insert_or_assign(subject_key(*entry), entry);
+  history_by_topic_[static_cast<std::size_t>(entry->topic())].insert_or_assign(subject_key(*entry), entry);
 }
 
 void Tables::unindex(const model::HistoryEntry& entry) {
-  (entry.is_of_node() ? history_by_node_ : history_by_job_).erase(subject_key(entry));
+  history_by_topic_[static_cast<std::size_t>(entry.topic())].erase(subject_key(entry));
 }
 
 void State::history_of(std::string_view namespace_, std::string_view id,
                        const Visit<model::HistoryEntry>& visit) const {
   for_each_prefixed(tables_.history_by_subject(namespace_.empty()), pair_key(job_key(namespace_, id), ""), visit);
+}
+
+void State::history_of_topic(Topic topic, const Visit<model::HistoryEntry>& visit) const {
+  rows<HistoryEntries>(key_prefix(topic), visit);
+}
+
+std::string State::login_subject(std::string_view accessor_id) const {
+  std::string subject;
+  for_each_prefixed(tables_.history_by_topic(Topic::login), pair_key(job_key("", accessor_id), ""),
+                    [&](const Ref<model::HistoryEntry>& login) {
+                      if (login->author != nullptr) subject = login->author->subject;
+                      return false;
+                    });
+  return subject;
 }
 
 void Apply::record(model::HistoryEntry entry) {
@@ -51,7 +85,7 @@ void Apply::record(model::HistoryEntry entry) {
   entry.time = unix_ns();
   entry.index = index_;
   entry.position = recorded_++;
-  const auto& by_subject = tables_.history_by_subject(entry.is_of_node());
+  const auto& by_subject = tables_.history_by_topic(entry.topic());
   std::vector<const model::HistoryEntry*> own;
   for_each_prefixed(by_subject, pair_key(job_key(entry.namespace_, entry.subject_id), ""),
                     [&](const Ref<model::HistoryEntry>& one) { return own.push_back(one.get()), true; });
@@ -63,8 +97,8 @@ void Apply::record(model::HistoryEntry entry) {
     entry.to += dropped->to;
   } else if (own.size() >= max_entries_of_subject) {
     dropped = own.front();
-  } else if (by_subject.size() >= (entry.is_of_node() ? max_entries_of_nodes : max_entries_of_jobs)) {
-    dropped = tables_.rows<HistoryEntries>().lower_bound(entry.is_of_node() ? "n" : "j")->value.value.get();
+  } else if (by_subject.size() >= (entry.topic() == Topic::job ? max_entries_of_jobs : max_entries_of_other_topic)) {
+    dropped = tables_.rows<HistoryEntries>().lower_bound(key_prefix(entry.topic()))->value.value.get();
   }
   if (dropped != nullptr) tables_.erase<HistoryEntries>(history_key(*dropped));
   tables_.put<HistoryEntries>(std::make_shared<const model::HistoryEntry>(std::move(entry)));
@@ -77,7 +111,12 @@ void Apply::record_version(model::Job& job) {
   // An update with an admission was recorded when it was submitted.
   if (base::holds_alternative<ChangeGates>(*command_) && job.admission != nullptr) return;
   if (author_ != nullptr) job.nomad_token_id = author_->accessor_id;
-  if (job.version == 0 && !job.parent_id.empty()) return;  // a launch or dispatch is a run
+  if (job.version == 0 && !job.parent_id.empty()) {
+    // A launch or dispatch is a run, and no change of the child. The launches of a dispatched job are marked too.
+    if (keeps_full_history_ && job.dispatched && base::holds_alternative<RegisterJob>(*command_))
+      record({Kind::dispatched, job.namespace_, job.parent_id, 0, job.id});
+    return;
+  }
   model::HistoryEntry entry{job.stop ? Kind::stopped : Kind::submitted, job.namespace_, job.id, job.version};
   const auto* const registration = base::get_if<RegisterJob>(command_);
   const auto* const rollback = base::get_if<UpdateDeployment>(command_);
@@ -96,6 +135,46 @@ void Apply::record_version(model::Job& job) {
   }
   if (author_ == nullptr && entry.author == nullptr) job.nomad_token_id.clear();
   record(std::move(entry));
+}
+
+// Rows without an author are expired tokens, or copies of what the authoritative region has recorded.
+void Apply::record_rows(const std::vector<SnapshotEntry>& rows, bool are_deleted) {
+  if (author_ == nullptr) return;
+  const auto add = [&]<class Of>(Of, const Record& any, Kind written, Kind deleted) {
+    const auto* const held = base::get_if<typename Of::Record>(&any);
+    if (held == nullptr) return;
+    const auto& [row] = *held;
+    const auto* const stored = tables_.rows<Of>().find(Of::key(*row));
+    if (are_deleted && stored == nullptr) return;
+    model::HistoryEntry entry =
+        acl_entry(are_deleted ? deleted : written, Of::key(*row), are_deleted ? *stored->value : *row);
+    if (stored != nullptr) entry.from = static_cast<std::int64_t>(stored->value->modify_index);
+    // Only a login makes a token that is its own author.
+    if (entry.kind == Kind::token_written && stored == nullptr && entry.subject_id == author_->accessor_id)
+      entry.kind = Kind::logged_in;
+    record(std::move(entry));
+  };
+  for (const SnapshotEntry& row : rows) {
+    add(AclTokens{}, row.record, Kind::token_written, Kind::token_deleted);
+    add(AclPolicies{}, row.record, Kind::policy_written, Kind::policy_deleted);
+    add(AclRoles{}, row.record, Kind::role_written, Kind::role_deleted);
+    add(AuthMethods{}, row.record, Kind::auth_method_written, Kind::auth_method_deleted);
+    add(BindingRules{}, row.record, Kind::binding_rule_written, Kind::binding_rule_deleted);
+  }
+}
+
+// Locks are left out, because they change all the time. But taking one may also write items.
+void Apply::record_variable(const ChangeVariable& command, const model::Variable* before) {
+  using enum model::VariableChange;
+  const model::Variable& variable = command.variable;
+  const bool deletes = (command.change == remove || command.change == remove_cas) && before != nullptr;
+  const bool writes =
+      (command.change == set || command.change == cas || command.change == acquire_lock) && !variable.data.data.empty();
+  if (author_ == nullptr || !(deletes || writes)) return;
+  record({.kind = deletes ? Kind::variable_deleted : Kind::variable_written,
+          .namespace_ = variable.namespace_,
+          .subject_id = variable.path,
+          .from = before != nullptr ? static_cast<std::int64_t>(before->modify_index) : 0});
 }
 
 void Apply::record_node(const model::Node& node) {
@@ -154,6 +233,8 @@ void Apply::record_plan(const ApplyPlanResult& plan) {
 void Apply::record_command() {
   if (!keeps_history_) return;
   if (const auto* const plan = base::get_if<ApplyPlanResult>(command_)) record_plan(*plan);
+  if (const auto* const first = base::get_if<BootstrapAcl>(command_); first != nullptr && author_ != nullptr)
+    record(acl_entry(Kind::acl_bootstrapped, first->token.accessor_id, first->token));
   if (const auto* const promotion = base::get_if<PromoteDeployment>(command_)) {
     const model::Deployment& deployment = *tables_.rows<Deployments>().find(promotion->deployment_id)->value;
     record({Kind::promoted, deployment.namespace_, deployment.job_id, deployment.job_version});

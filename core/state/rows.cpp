@@ -60,6 +60,7 @@ Apply::Error Apply::on(const PutRows& command) {
     if (!for_whole_row(entry.record, check)) return "this table does not support PutRows";
     if (!error.empty()) return error;
   }
+  record_rows(command.rows, /*are_deleted=*/false);
   for (const SnapshotEntry& entry : command.rows)
     for_whole_row(entry.record, [&]<class Of>(Of, const typename Of::Value& value) {
       if constexpr (std::same_as<Of, RootKeys>) {
@@ -82,6 +83,7 @@ Apply::Error Apply::on(const DeleteRows& command) {
     if (!for_whole_row(entry.record, check)) return "this table does not support DeleteRows";
     if (!error.empty()) return error;
   }
+  record_rows(command.rows, /*are_deleted=*/true);
   for (const SnapshotEntry& entry : command.rows)
     for_whole_row(entry.record, [&]<class Of>(Of, const typename Of::Value& value) {
       const std::string key = Of::key(value);

@@ -76,7 +76,7 @@ std::string pair_key(std::string_view first, std::string_view second);
 std::string job_key(std::string_view namespace_, std::string_view job_id);
 /// Returns the key of a job version. Newer versions sort first.
 std::string version_key(std::string_view job_key, std::uint64_t version);
-/// Returns a key that sorts the entries of jobs before those of nodes, and then the oldest first.
+/// Returns a key that sorts entries by their topic, and then the oldest first.
 std::string history_key(const model::HistoryEntry& entry);
 
 struct Nodes {

@@ -6,6 +6,7 @@
 #include "core/describe/compare.hpp"
 #include "core/model/host_ports.hpp"
 #include "core/model/serving.hpp"
+#include "core/model/task_findings.hpp"
 #include "core/model/volume_use.hpp"
 #include "core/state/cold_tables.hpp"
 #include "core/state/holds.hpp"
@@ -48,7 +49,8 @@ GroupTotals totals_of(const Ref<model::Allocation>& alloc) {
       alloc->previous_allocation.empty() && !alloc->health())
     return {.others = 1, .unreported = 1};
   const auto is_calm = [](const auto& task) {
-    return task.second.restarts == 0 && !task.second.failed && task.second.state != model::TaskRunState::pending;
+    return task.second.restarts == 0 && !task.second.failed && task.second.state != model::TaskRunState::pending &&
+           model::open_findings(task.second).empty();
   };
   const bool is_healthy =
       alloc->deployment_id.empty() || (alloc->deployment_status && alloc->deployment_status->healthy == true);

@@ -27,6 +27,7 @@ Applied State::apply(std::uint64_t log_index, const Command& command) {
   cooling_.before(command, log_index, tables_);
   Apply apply(tables_, index_);
   if (keeps_history()) apply.keep_history();
+  if (keeps_full_history()) apply.keep_full_history();
   Applied applied = apply.run(command);
   cooling_.after(applied.touched, log_index, tables_);
   ahead_ += apply.index() - index_;

@@ -55,6 +55,8 @@ struct Applied {
 };
 
 inline constexpr std::uint32_t level_of_history = 5;
+/// From this level on, the history also has dispatches, variables, logins and ACL objects.
+inline constexpr std::uint32_t level_of_full_history = 6;
 /// From this level on, a waiting update is a stored version, and a version remembers the runs that it waited for.
 inline constexpr std::uint32_t level_of_admissions = 6;
 
@@ -224,6 +226,11 @@ class State {
   void history_of(std::string_view namespace_, std::string_view id, const Visit<model::HistoryEntry>& visit) const;
   /// Whether changes and the results of runs are recorded. They are from the first entry of level 5 on.
   bool keeps_history() const { return level_.level >= level_of_history; }
+  bool keeps_full_history() const { return level_.level >= level_of_full_history; }
+  /// All changes of one topic, oldest first.
+  void history_of_topic(model::HistoryTopic topic, const Visit<model::HistoryEntry>& visit) const;
+  /// The subject that logged in to get this token. Empty for other tokens, and once the history has dropped the login.
+  std::string login_subject(std::string_view accessor_id) const;
 
   /// Indexes and totals that save a walk over all rows (shortlists.hpp).
   const Shortlists& shortlists() const { return tables_.shortlists(); }

@@ -114,9 +114,13 @@ class Tables {
   const Index<model::AclToken>& tokens_by_secret() const { return tokens_by_secret_; }
   /// Keys: pair_key(node ID, name).
   const Index<model::DynamicHostVolume>& host_volumes_by_node() const { return host_volumes_by_node_; }
-  /// The history of nodes, or of jobs. Keys: pair_key(job_key(namespace, subject ID), history_key).
+  /// Keys: pair_key(job_key(namespace, subject ID), history_key).
+  const Index<model::HistoryEntry>& history_by_topic(model::HistoryTopic topic) const {
+    return history_by_topic_[static_cast<std::size_t>(topic)];
+  }
+  /// The same for nodes, or for jobs.
   const Index<model::HistoryEntry>& history_by_subject(bool of_nodes) const {
-    return of_nodes ? history_by_node_ : history_by_job_;
+    return history_by_topic(of_nodes ? model::HistoryTopic::node : model::HistoryTopic::job);
   }
   JobUse job_use(std::string_view job_key) const;
   const Shortlists& shortlists() const;
@@ -238,8 +242,7 @@ class Tables {
   Index<model::Deployment> deployments_by_job_;
   Index<model::AclToken> tokens_by_secret_;
   Index<model::DynamicHostVolume> host_volumes_by_node_;
-  Index<model::HistoryEntry> history_by_job_;
-  Index<model::HistoryEntry> history_by_node_;
+  std::array<Index<model::HistoryEntry>, model::history_topic_count> history_by_topic_;
   PersistentMap<JobUse> job_use_;
   PersistentMap<std::uint64_t> serving_by_group_;
   model::detail::Compact shortlists_;  // held by pointer, so that only its readers depend on its header

@@ -43,6 +43,7 @@ Apply::Error Apply::on(const ChangeVariable& command) {
   const auto* const row = tables_.rows<Variables>().find(key);
   const Ref<model::Variable> before = row != nullptr ? row->value : nullptr;
   if (auto error = check_variable(command, before.get()); !error.empty()) return error;
+  record_variable(command, before.get());
 
   const VariableChange change = command.change;
   if (change == VariableChange::renew_lock) return {};

@@ -1,7 +1,5 @@
 #include "io-real/loop/audit_file.hpp"
 
-#include <filesystem>
-#include <fstream>
 #include <system_error>
 #include "io-real/clock/clock.hpp"
 
@@ -23,18 +21,16 @@ void AuditFile::carry_out(core::world::AppendAudit effect) {
   thread_.carry_out({{}, "", std::make_shared<Append>(*this, std::move(effect))});
 }
 
+std::string AuditFile::open() {
+  auto opened = LogFile::open(config_);
+  if (!opened) return opened.error();
+  file_ = std::move(*opened);
+  return "";
+}
+
 std::string AuditFile::append(std::string lines) {
-  // Somebody may have moved or deleted the file, to make room.
-  std::error_code ignored;
-  if (const auto size = std::filesystem::file_size(config_.path, ignored); !file_ || ignored || size == 0) {
-    file_.reset();
-    auto opened = LogFile::open(config_);
-    if (!opened) return opened.error();
-    file_ = std::move(*opened);
-    // A failed write may have left half a line.
-    std::ifstream existing(config_.path);
-    if (existing.seekg(-1, std::ios::end) && existing.get() != '\n') lines.insert(0, "\n");
-  }
+  if (!file_)
+    if (std::string error = open(); !error.empty()) return error;
   lines.pop_back();
   file_->write(clock::wall_now(), lines);
   const int error = file_->sync();

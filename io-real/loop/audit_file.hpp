@@ -8,7 +8,11 @@ namespace io_real::loop {
 
 class AuditFile {
  public:
-  AuditFile(LogFileConfig config, Workers::Report report) : config_(std::move(config)), report_(std::move(report)) {}
+  AuditFile(LogFileConfig config, Workers::Report report) : config_(std::move(config)), report_(std::move(report)) {
+    config_.waits_for_reader = false;
+  }
+  /// Returns the error, or "". Call it before the first effect. After an error, each effect tries again.
+  std::string open();
   void carry_out(core::world::AppendAudit effect);
 
  private:

@@ -219,7 +219,13 @@ std::expected<void, std::string> Loop::Impl::open() {
     if (!opened) return std::unexpected(opened.error());
     disk = std::move(*opened);
   }
-  if (config.audit) audit.emplace(*config.audit, report);
+  if (config.audit) {
+    const std::string error = audit.emplace(*config.audit, report).open();
+    if (!error.empty() && config.is_audit_enforced) return std::unexpected("audit log: " + error);
+    if (!error.empty())
+      log->write(clock::wall_now(),
+                 {world::LogLevel::error, "audit", "failed to open the audit log", {{"error", error}}});
+  }
   if (auto listening = open_ports(); !listening) return listening;
   auto server = net::http::HttpServer::open(
       context, {config.http, config.http_limits, config.http_headers, config.http_files, config.binds_absent}, report);

@@ -50,6 +50,7 @@ struct LoopConfig {
   /// line for the operator.
   std::function<std::expected<Reread, std::string>()> reload;
   std::optional<LogFileConfig> audit{};
+  bool is_audit_enforced = false;         // then the loop does not open without that file
   std::string dns_folder{};               // for the sockets through which the DNS server is passed to the next agent
   std::function<bool()> machine_stops{};  // asked at SIGINT and SIGTERM; see Signalled
   bool binds_absent = false;              // listen at addresses that no interface has yet

@@ -81,10 +81,19 @@ class LaterReleaseCases:
         agent.running("before")
         self.assertEqual(agent.nomad("job", "stop", "-detach", "before")[0], 0)
         if self.release.before(releases.V0_5):
-            self.assertEqual(agent.read("/v1/history"), {"Enabled": False, "Entries": []})  # so it can still be downgraded
+            self.assertEqual(agent.read("/v1/history"),  # so it can still be downgraded
+                             {"Enabled": False, "EnabledForAllTypes": False, "Entries": [], "Hidden": []})
             self.assertEqual(agent.nomad("operator", "history", "-start")[0], 0)
         self.run_job(agent, "after")
         self.assertEqual(agent.read("/v1/history?job=after")["Entries"][-1]["Kind"], "submitted")
+
+    def test_its_variables_are_recorded_only_on_request(self) -> None:
+        agent = self.opened()
+        self.assertEqual(agent.nomad("var", "put", "before", "a=b")[0], 0)
+        self.assertFalse(agent.read("/v1/history")["EnabledForAllTypes"])  # so it can still be downgraded
+        self.assertEqual(agent.nomad("operator", "history", "-start")[0], 0)
+        self.assertEqual(agent.nomad("var", "put", "after", "a=b")[0], 0)
+        self.assertEqual([one["Path"] for one in agent.read("/v1/history?type=variable")["Entries"]], ["after"])
 
     def test_its_tokens_allow_what_they_allowed(self) -> None:
         agent = self.opened()

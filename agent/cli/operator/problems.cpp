@@ -4,6 +4,7 @@
 #include "agent/cli/call.hpp"
 #include "agent/cli/jobs/live_problems.hpp"
 #include "agent/cli/jobs/problem_format.hpp"
+#include "agent/cli/operator/hidden.hpp"
 
 namespace agent::cli {
 
@@ -20,10 +21,14 @@ int operator_problems(Call& call) {
     return call.fail("Error querying problems: " + overview.error().text);
   if (!overview || !at(*overview, "RootCauses").is_array())
     return call.fail("Error querying problems: the servers do not have this feature");
+  if (const std::string closed = closed_namespace(call, *overview); !closed.empty())
+    return call.fail("Error querying problems: " + closed);
+  warn_of_hidden(call, *overview);
   call.set_ui_page({"View the problems with log lines", "/"});
   const Json& causes = at(*overview, "RootCauses");
-  const std::string shown =
-      call.wants_format() ? "" : format_root_causes(with_evidence(call, causes), call.style(verbose));
+  std::string shown = nothing_found("No problems", *overview);
+  if (!call.wants_format() && !items(causes).empty())
+    shown = format_root_causes(with_evidence(call, causes), call.style(verbose));
   if (const int code = call.print(causes, shown); code != 0) return code;
   const auto is_critical = [](const Json& cause) { return text(cause, "Severity") == "critical"; };
   return std::ranges::any_of(items(causes), is_critical) ? 2 : 0;

@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <boost/json/parse.hpp>
 #include "core/agent/world_calls.hpp"
-#include "core/api/call.hpp"
+#include "core/api/acl/audit_facts.hpp"
+#include "core/api/jobs/job_intake.hpp"
 #include "core/api/query.hpp"
 #include "core/base/glob.hpp"
 #include "core/base/text.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/describe/text.hpp"
 
 namespace core::agent {
@@ -22,39 +24,41 @@ constexpr std::size_t max_audit_text_bytes = 4096;
 constexpr std::size_t max_audited_job_bytes = 256 << 10;  // it is parsed on the event loop
 constexpr std::uint16_t caller_left_status = 499;
 
-std::string audit_text(std::string text, const std::string& secret) {
+std::string without_secret(std::string text, const std::string& secret) {
   constexpr std::size_t shortest_secret = 36;
   while (secret.size() >= shortest_secret && text.contains(secret))
     text.replace(text.find(secret), secret.size(), "REDACTED");
-  return text.substr(0, max_audit_text_bytes);
+  return text;
 }
 
-// These requests name their job only in the body.
-boost::json::value audited_job(const std::string& body) {
+std::string audit_text(std::string text, const std::string& secret) {
+  return without_secret(std::move(text), secret).substr(0, max_audit_text_bytes);
+}
+
+// A registration names its job only in the body. The first record must have that name before any handler runs, and a
+// request that is refused has no other. So this asks the function by which the handler will find it.
+boost::json::value requested_job(const api::Request& request, const std::string& secret) {
+  const auto query = api::Query::parse(request.target);
+  if (!query || request.body.size() > max_audited_job_bytes) return {};
+  const auto body = api::body_object(request);
+  const state::JobName name = body ? api::job_named_in(*query, *body) : state::JobName{};
+  if (name.job_id.empty()) return {};
+  return boost::json::object{{"id", audit_text(name.job_id, secret)},
+                             {"namespace", audit_text(name.namespace_, secret)}};
+}
+
+// What the handler knows replaces what this agent has assumed.
+void add_facts(boost::json::object& payload, const std::string& text) {
   boost::system::error_code ignored;
-  const auto parsed = boost::json::parse(body.size() <= max_audited_job_bytes ? body : "", ignored);
-  const auto* const job = parsed.is_object() ? api::member(parsed.get_object(), "Job") : nullptr;
-  if (job == nullptr || !job->is_object()) return {};
-  const auto text = [&](const char* key) {
-    return audit_text(api::text_member(job->get_object(), key).value_or(""), "");
-  };
-  return boost::json::object{{"id", text("ID")}, {"namespace", text("Namespace")}};
-}
-
-boost::json::object audited_caller(const api::Identity& who) {
-  if (who.workload)
-    return {{"accessor_id", "workload"},
-            {"name", fmt::format("{}/{}", who.workload->namespace_, who.workload->job_id)}};
-  if (!who.node_id.empty()) return {{"accessor_id", "node"}, {"name", who.node_id}};
-  // A client does not learn which workload a valid identity belongs to.
-  if (who.token == nullptr) return {{"accessor_id", "workload"}, {"name", ""}};
-  boost::json::object out{{"accessor_id", who.token->accessor_id},
-                          {"name", who.token->name},
-                          {"create_time", describe::wall_time_text(who.token->create_time)}};
-  if (who.token->global) out["global"] = true;
-  if (!who.token->policies.empty())
-    out["policies"] = boost::json::array(who.token->policies.begin(), who.token->policies.end());
-  return out;
+  const boost::json::value parsed = boost::json::parse(text, ignored);
+  const describe::LooseJson facts(parsed);
+  if (facts["auth"].value().is_object()) payload["auth"] = facts["auth"].value();
+  for (const char* const key : {"objects", "login"})
+    if (!facts[key].value().is_null()) payload["response"].get_object()[key] = facts[key].value();
+  const describe::LooseJson first = facts.at("/objects/0");
+  if (auto* const job = payload["request"].get_object().if_contains("job");
+      job != nullptr && first["type"].text() == "job")
+    *job = boost::json::object{{"id", first["id"].text()}, {"namespace", first["namespace"].text()}};
 }
 
 }  // namespace
@@ -87,7 +91,8 @@ void AuditLog::on(Turn& turn, const world::ApiRequested& event) {
               {"user_agent",
                audit_text(event.headers.contains("user-agent") ? event.headers.at("user-agent") : "", open.secret)}}},
       {"node_meta", Object{{"ip", config_.audit->http_address}}}};
-  if (path == "/v1/jobs" && event.method != "GET") request["job"] = audited_job(event.body);
+  open.awaits_job = path == "/v1/jobs" && event.method != "GET";
+  if (open.awaits_job) request["job"] = nullptr;
   open.payload = {{"id", rng_.uuid()},
                   {"stage", ""},
                   {"type", "audit"},
@@ -106,6 +111,9 @@ bool AuditLog::holds(Turn& turn, ApiRequest& request) {
   // Its caller has left, perhaps before it was recorded. Only a request that has begun to write goes on.
   if (found == open_.end()) return request.request.next == nullptr && request.writes == 0;
   Open& open = found->second;
+  if (open.wants_complete && request.request.method != "GET") request.request.headers[api::audit_header] = "true";
+  if (!request.request.body_follows && std::exchange(open.awaits_job, false))
+    open.payload["request"].get_object()["job"] = requested_job(request.request, open.secret);
   if (!open.is_identified) {
     const auto who = turn.view()->identity(open.secret);
     if (!who) {
@@ -113,8 +121,10 @@ bool AuditLog::holds(Turn& turn, ApiRequest& request) {
       return true;
     }
     open.is_identified = who->has_value();
-    if (*who) open.payload["auth"] = audited_caller(**who);
+    if (*who) open.payload["auth"] = api::audited_caller(**who, open.secret);
   }
+  // The headers of a large registration are only checked. Its record waits for the body, which is routed again.
+  if (open.awaits_job) return false;
   if (!std::exchange(open.wants_received, false)) return false;
   const bool is_added = add(turn, open, received_stage);
   if (!open.is_enforced) return false;
@@ -141,16 +151,25 @@ bool AuditLog::complete(Turn& turn, const world::ApiAnswered& response) {
     shown["error"] = audit_text(response.body.substr(0, response.body.find('\n')), open.secret);
   if (const auto index = response.headers.find("X-Nomad-Index"); index != response.headers.end())
     shown["index"] = base::parse_number<std::uint64_t>(index->second).value_or(0);
+  // Only an accepted token is redacted here. A login ignores its token, so any other text could erase the subject.
+  if (const auto facts = response.headers.find(api::audit_header); facts != response.headers.end())
+    add_facts(open.payload,
+              without_secret(facts->second, config_.acl.enabled && open.is_identified ? open.secret : ""));
   return open.wants_complete && add(turn, open, complete_stage) && open.is_enforced && !response.more;
 }
 
 void AuditLog::record_responses(Turn& turn, std::size_t from) {
   if (!config_.audit) return;
   for (std::size_t at = from; at < turn.out.size();) {
-    const auto* const found = base::get_if<world::ApiAnswered>(&turn.out[at]);
-    if (found == nullptr || found->status == 100 ||
-        !complete(turn, {found->request, found->status, found->headers, found->body.substr(0, max_audit_text_bytes),
-                         found->more})) {
+    auto* const found = base::get_if<world::ApiAnswered>(&turn.out[at]);
+    bool waits = false;
+    if (found != nullptr && found->status != 100) {
+      const world::ApiAnswered response{found->request, found->status, found->headers,
+                                        found->body.substr(0, max_audit_text_bytes), found->more};
+      found->headers.erase(api::audit_header);
+      waits = complete(turn, response);  // may add effects, which moves `found`
+    }
+    if (!waits) {
       ++at;
       continue;
     }

@@ -1,8 +1,10 @@
 // Writes two records for each HTTP request that this agent receives: one before it is handled, and one with its
-// response. Records that gather during a write share the next sync.
+// response. Records that gather during a write share the next sync. The second record of a write has what its handler
+// has told (core/api/acl/audit_facts.hpp).
 //
 // Invariant: if delivery is enforced, no request is routed before its first record is durable. Only health checks and
-// metrics pass, because they must be able to report a full disk.
+// metrics pass, because they must be able to report a full disk, and the headers of a large registration, which have no
+// effect.
 #pragma once
 
 #include <boost/json/object.hpp>
@@ -36,6 +38,7 @@ class AuditLog {
     bool wants_complete = false;
     bool is_enforced = false;
     bool is_identified = false;
+    bool awaits_job = false;  // it is a registration, whose body has not been seen yet
   };
   struct Batch {
     std::string lines;

@@ -1,5 +1,6 @@
 #include "core/agent/requests/http_requests.hpp"
 
+#include "core/api/acl/audit_facts.hpp"
 #include "core/api/agent/metrics.hpp"
 #include "core/base/networks.hpp"
 
@@ -13,6 +14,7 @@ void HttpRequests::on(Turn& turn, const world::ApiRequested& event) {
                        .body = event.body,
                        .by_task = event.by_task,
                        .body_follows = event.body_follows};
+  request.headers.erase(api::audit_header);  // only agents may ask
   // Metrics name the jobs. From a public address they need what every request at a task's socket needs: any valid
   // token.
   if (const auto from = hides_metrics_ ? Address::parse(event.remote_address) : std::nullopt;

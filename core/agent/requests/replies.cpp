@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "core/api/acl/audit_facts.hpp"
+
 template <>
 struct core::parts::CallKind<core::agent::LocalAnswer> : core::agent::EndedByCallee<core::agent::LocalAnswer> {};
 
@@ -100,6 +102,7 @@ void Replies::cut(Turn& turn, const Caller& caller, const std::string& why) {
 Calls::Owner& Replies::calls_for(const Caller& caller) { return calls_.try_emplace(caller, table_).first->second; }
 
 void Replies::on(Turn& turn, const Routed<api::Answer>& routed) {
+  if (!routed.request.audit_facts.empty()) routed.what.headers[api::audit_header] = routed.request.audit_facts;
   answer(turn, routed.request.caller, std::move(routed.what));
 }
 

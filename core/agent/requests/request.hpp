@@ -41,10 +41,11 @@ struct ApiRequest {
   std::string node_id;  // the target node, if any
   std::uint32_t hops = 0;
   Instant asked;
-  std::string region{};      // the region it was forwarded to; empty if local
-  std::uint32_t writes = 0;  // write attempts rejected because of a conflict
-  bool timed_out = false;    // the blocking query's wait has expired
-  bool is_large = false;     // the small budget was not enough (computations.hpp)
+  std::string region{};       // the region it was forwarded to; empty if local
+  std::uint32_t writes = 0;   // write attempts rejected because of a conflict
+  bool timed_out = false;     // the blocking query's wait has expired
+  bool is_large = false;      // the small budget was not enough (computations.hpp)
+  std::string audit_facts{};  // of its last applied write; they go with the response
 
   /// Whether the caller acknowledges each part of a streamed answer. Agents of release 0.1 do not.
   bool is_paced() const { return !request.forwarded || request.headers.contains(paced_header); }

@@ -115,7 +115,7 @@ class Views::View final : public api::View {
     return out;
   }
   bool is_eligible() const override { return client_ != nullptr && client_->status().eligible; }
-  const core::telemetry::Config& telemetry() const override { return config_.telemetry; }
+  const core::telemetry::Config& telemetry() const override { return views_.settings_.telemetry(); }
   const core::telemetry::Summary* last_interval() const override { return views_.publishing_.last_interval(); }
   Published published() const override { return {config_.publish_node_metrics, config_.publish_allocation_metrics}; }
   std::vector<api::Metric> metrics() const override {
@@ -173,7 +173,13 @@ class Views::View final : public api::View {
         if (const auto tag = member.tags().find(key); tag != member.tags().end()) warnings.insert(*tag);
       if (has_failed) warnings.erase(model::machine_warning::ports_closed);  // it cannot withdraw that
       if (is_working && warnings.empty()) continue;
-      if (const auto found = server::server_of(member); found && found->region == region() && !found->gone())
+      const auto found = server::server_of(member);
+      if (!found || found->region != region() || found->gone()) continue;
+      // Only a leader sends notifications, and one that has died cannot withdraw these.
+      if (found->rpc != server_->leader_address())
+        for (const char* const key : {model::machine_warning::webhook_fails, model::machine_warning::heartbeat_fails})
+          warnings.erase(key);
+      if (!is_working || !warnings.empty())
         out.push_back({found->name, has_failed ? "" : found->impairment, is_working, std::move(warnings)});
     }
     add_silent_peers(out);
@@ -208,6 +214,10 @@ class Views::View final : public api::View {
       const auto listed = std::ranges::find(out, name, &api::TroubledServer::name);
       (listed != out.end() ? *listed : out.emplace_back(api::TroubledServer{name, "", true})).is_peer = false;
     }
+  }
+
+  std::vector<std::string> unheard_nodes() const override {
+    return server_ != nullptr ? server_->unheard_nodes(now_) : std::vector<std::string>{};
   }
 
   bool has_two_voters() const override {

@@ -64,6 +64,7 @@ void Writes::on(Turn& turn, const Routed<api::Write>& routed) {
 void Writes::committed(Turn& turn, ApiRequest& request, const api::Write& write, const server::Committed& done) {
   const std::string& error = done.applied.error;
   const bool may_repeat = (write.again_when_refused || write.then_again) && ++request.writes < max_writes;
+  if (error.empty()) request.audit_facts = write.audit_facts;
   if (write.next != nullptr) {
     request.request.next = write.next;
     request.request.step_result = {};
@@ -71,8 +72,7 @@ void Writes::committed(Turn& turn, ApiRequest& request, const api::Write& write,
     return turn.route(std::move(request));
   }
   if (may_repeat && (write.then_again || !error.empty())) return turn.route(std::move(request));
-  replies_.answer(turn, request.caller,
-                  write.answer(done.index, done.applied, done.earlier ? *done.earlier : server_->state()));
+  turn.carry_out(request, write.answer(done.index, done.applied, done.earlier ? *done.earlier : server_->state()));
 }
 
 void Writes::refused(Turn& turn, ApiRequest& request, const server::Refused& refusal) {

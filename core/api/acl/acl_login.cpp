@@ -18,6 +18,7 @@
 #include "core/api/routes.hpp"
 #include "core/base/base64.hpp"
 #include "core/base/url.hpp"
+#include "core/base/utf8.hpp"
 #include "core/crypto/seal.hpp"
 #include "core/crypto/signature.hpp"
 #include "core/describe/loose_json.hpp"
@@ -127,7 +128,11 @@ Outcome create_login_token(Call& call, const model::AuthMethod& method, const js
   if (!token) return failure(400, token.error());
   token->accessor_id = call.rng.uuid();
   token->secret_id = new_secret(call);
-  return Write{state::PutRows{{row_entry<state::AclTokenRecord>(*token)}, call.now.wall},
+  constexpr std::size_t max_subject_bytes = 255;  // OpenID Connect Core, section 2
+  auto author = std::make_shared<const model::Author>(
+      model::Author{token->accessor_id, token->name,
+                    base::valid_utf8(describe::LooseJson(claims, "sub").text().substr(0, max_subject_bytes))});
+  return Write{state::PutRows{{row_entry<state::AclTokenRecord>(*token)}, call.now.wall, std::move(author)},
                shows_token(token->accessor_id, call.query.pretty())};
 }
 

@@ -9,7 +9,6 @@
 #include <boost/json/array.hpp>
 
 #include "core/api/acl/acl_shapes.hpp"
-#include "core/api/overview/problem_scan.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shape_builder.hpp"
 #include "core/api/shapes.hpp"
@@ -19,6 +18,7 @@
 #include "core/describe/json_text.hpp"
 #include "core/model/run_result.hpp"
 #include "core/model/serving.hpp"
+#include "core/webhook/announcement.hpp"
 
 namespace core::api {
 namespace {
@@ -71,7 +71,7 @@ Told about(const model::AnnouncedProblem& problem) {
   return {"Problem", problem.id, problem.namespace_, {problem.job_id.empty() ? problem.machine : problem.job_id}};
 }
 
-json::value shown(const model::AnnouncedProblem& problem) { return announcement_json(problem); }
+json::value shown(const model::AnnouncedProblem& problem) { return webhook::announcement_json(problem); }
 json::value shown(const state::ServingChange& change) {
   const model::Allocation& alloc = *change.alloc;
   return json::object{{"AllocID", alloc.id},

@@ -1,4 +1,4 @@
-// Validates jobs before registration, and builds the registration response. Internal to this folder.
+// Validates jobs before registration, and builds the registration response.
 #pragma once
 
 #include <expected>
@@ -9,6 +9,9 @@
 #include "core/api/call.hpp"
 
 namespace core::api {
+
+/// Returns the job that a request names, without checking it. The namespace is the query's, the request's or the job's.
+state::JobName job_named_in(const Query& query, const boost::json::object& body);
 
 /// Returns an error if operators have disabled job registration.
 std::optional<Answer> refused_by_operators(const Call& call);

@@ -101,8 +101,7 @@ std::expected<model::Job, Outcome> job_in(const Call& call, json::object& body, 
   const std::string region = first_named(call.query.get("region"), *asked_region, in_job("Region"));
   if (!region.empty() && region != any_region && region != call.view.region() && call.query.get("region").empty())
     return std::unexpected(ToRegion{region});
-  std::string namespace_ = first_named(call.query.get("namespace"), *asked_namespace, in_job("Namespace"));
-  if (namespace_.empty()) namespace_ = model::default_namespace;
+  std::string namespace_ = job_named_in(call.query, body).namespace_;
   if (!call.may(needed, namespace_)) return std::unexpected(denied_without(needed.name(), namespace_));
   auto job = job_of_json(std::move(*const_cast<json::value*>(given)));
   if (!job) return std::unexpected(failure(400, job.error()));
@@ -329,6 +328,16 @@ void note_submitter(const Call& call, const model::Job* stored, model::Job& job)
   const std::string caller = call.identity.token != nullptr ? call.identity.token->accessor_id : "";
   if (caller != job.nomad_token_id && (stored == nullptr || state::spec_changed(*stored, job)))
     job.nomad_token_id = caller;
+}
+
+state::JobName job_named_in(const Query& query, const json::object& body) {
+  const json::value* const job = member(body, "Job");
+  const auto in_job = [&](std::string_view name) {
+    return job != nullptr && job->is_object() ? text_member(job->get_object(), name).value_or("") : "";
+  };
+  const std::string namespace_ =
+      first_named(query.get("namespace"), text_member(body, "Namespace").value_or(""), in_job("Namespace"));
+  return {namespace_.empty() ? std::string(model::default_namespace) : namespace_, in_job("ID")};
 }
 
 Outcome job_register(Call& call) {

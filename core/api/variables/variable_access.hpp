@@ -12,4 +12,7 @@ namespace core::api {
 bool may_use_variable(const Call& call, std::string_view capability, std::string_view namespace_,
                       std::string_view path);
 
+/// Whether a policy of the caller gives this capability for at least one path. The namespace may be "*".
+bool may_use_some_variable(const Call& call, std::string_view capability, std::string_view namespace_);
+
 }  // namespace core::api

@@ -119,6 +119,30 @@ TEST_F(KeptHistory, ARestoredStateDropsTheSameEntries) {
   EXPECT_EQ(other.state.hash(), state.hash());
 }
 
+TEST_F(KeptHistory, DispatchesAndVariablesStartAtTheirLevelAndDisplaceOnlyTheirOwnKind) {
+  const auto count_of = [&](model::HistoryTopic topic) {
+    std::size_t count = 0;
+    state.history_of_topic(topic, [&](const auto&) { return ++count, true; });
+    return count;
+  };
+  dispatch();
+  EXPECT_EQ(count_of(model::HistoryTopic::dispatch), 0U);
+  state.raise_level({level_of_full_history, ""});
+  const auto author = std::make_shared<const model::Author>(model::Author{"accessor", "ann"});
+  for (int number = 0; number < 1'100; ++number) {
+    dispatch();
+    model::Variable variable;
+    variable.namespace_ = "default";
+    variable.path = number == 0 ? "p" : fmt::format("p{}", number);
+    variable.data.data = "sealed";
+    ok(ChangeVariable{model::VariableChange::set, variable, at(3), author});
+  }
+  EXPECT_EQ(count_of(model::HistoryTopic::dispatch), 50U);
+  EXPECT_EQ(count_of(model::HistoryTopic::variable), 1'000U);
+  EXPECT_EQ(changes_of("default", "p"), 1U);
+  EXPECT_EQ(state.hash(), state.recomputed_hash());
+}
+
 TEST_F(KeptHistory, BelowItsLevelCommandsHaveTheirOldEffect) {
   state = {};
   state.raise_level({level_of_history - 1, ""});

@@ -1,6 +1,7 @@
 """Tests the audit log of real agents."""
 
 import json
+import os
 import pathlib
 import subprocess
 
@@ -92,6 +93,27 @@ class AuditTest(support.TestCase):
         for _ in range(10):
             agent.get("/v1/regions")
         self.assertEqual(len(list(self.logs.glob("audit-*.log"))), 2)
+
+    def test_a_path_that_cannot_be_opened_fails_the_start_unless_delivery_is_best_effort(self):
+        os.mkfifo(os.path.join(self.folder, "audit.log"))  # nobody reads it
+        for number, folder in enumerate((self.write("file", ""), self.folder)):
+            with self.subTest(folder):
+                agent = self.agent(f"enforced{number}", CONFIG % (folder, ""), dev=True).start()
+                wait_until(lambda agent=agent: not agent.runs() or agent.get("/v1/agent/health"), "it ends or answers")
+                self.assertIn(f"audit log: Failed to setup logging: open {folder}/audit.log", agent.output())
+                self.assertEqual(agent.ended(), 1)
+                agent = self.agent(f"lenient{number}", CONFIG % (folder, 'delivery_guarantee = "best-effort"'), dev=True)
+                self.assertEqual(agent.start().answers().get("/v1/regions").status, 200)
+                wait_until(lambda agent=agent: "failed to open the audit log" in agent.output(), "the failure is logged")
+
+    def test_a_pipe_gets_the_records(self):
+        path = os.path.join(self.folder, "audit.log")
+        os.mkfifo(path)
+        reader = os.open(path, os.O_RDONLY | os.O_NONBLOCK)
+        self.addCleanup(os.close, reader)
+        agent = self.agent("piped", CONFIG % (self.folder, "rotate_bytes = 10"), dev=True).start().answers()
+        self.assertEqual(agent.get("/v1/regions").status, 200)
+        self.assertEqual(os.read(reader, 1 << 20).count(b'"endpoint":"/v1/regions"'), 2)
 
 
 if __name__ == "__main__":

@@ -93,7 +93,9 @@ class HistoryTest(support.TestCase):
             tokens[name] = agent.request("PUT", "/v1/acl/token", {"Name": name, "Type": "client", "Policies": [name]}).json()
 
         def changes(*flags: str) -> list[tuple[str, Any]]:
-            entries = json.loads(self.done(agent, "operator", "history", "-json", *flags))
+            code, output, errors = agent.nomad("operator", "history", "-json", *flags)
+            self.assertEqual(code, 0, errors)
+            entries = json.loads(output)
             return [(one["Kind"], one["Author"] and one["Author"]["Name"]) for one in reversed(entries)]
 
         def deployed(times: int) -> None:

@@ -13,6 +13,7 @@
 #include <sstream>
 #include <string>
 
+#include "io-real/clock/clock.hpp"
 #include "io-real/loop/log_file.hpp"
 #include "io-real/loop/log_line.hpp"
 #include "io-real/loop/log_sink.hpp"
@@ -117,6 +118,44 @@ TEST(LogFile, RotatesByAge) {
   EXPECT_EQ(names_in(folder.path()).size(), 1u);
   (*file)->write({now + std::int64_t{7200} * 1'000'000'000}, "old");
   EXPECT_EQ(names_in(folder.path()).size(), 2u);
+}
+
+std::string text_in(const std::filesystem::path& path) {
+  std::stringstream text;
+  text << std::ifstream(path).rdbuf();
+  return text.str();
+}
+
+TEST(LogFile, KeepsItsAgeWhenItIsOpenedAgain) {
+  tests::ScratchFolder folder;
+  const auto path = folder.path() / "nomad.log";
+  std::ofstream(path) << "old\n";
+  const core::WallTime created_by = io_real::clock::wall_now();
+  const auto file = io_real::loop::LogFile::open({.path = path.string(), .rotate_after = std::chrono::hours(1)});
+  ASSERT_TRUE(file) << file.error();
+  (*file)->write(created_by + std::chrono::hours(1), "new");
+  EXPECT_EQ(names_in(folder.path()).size(), 2u);
+}
+
+TEST(LogFile, WritesToTheFileThatHasThePath) {
+  tests::ScratchFolder folder;
+  const auto path = folder.path() / "logs/nomad.log";
+  const auto file = io_real::loop::LogFile::open({.path = path.string()});
+  ASSERT_TRUE(file) << file.error();
+  const auto after_line = [&](const char* line) {
+    (*file)->write(at, line);
+    EXPECT_EQ((*file)->sync(), 0);
+    return text_in(path);
+  };
+  EXPECT_EQ(after_line("first"), "first\n");
+  std::filesystem::rename(path, folder.path() / "moved");
+  EXPECT_EQ(after_line("after a move"), "after a move\n");
+  std::ofstream(folder.path() / "edited") << "half a line";
+  std::filesystem::rename(folder.path() / "edited", path);
+  EXPECT_EQ(after_line("after an edit"), "half a line\nafter an edit\n");
+  std::filesystem::remove_all(path.parent_path());
+  EXPECT_EQ(after_line("after a removal"), "after a removal\n");
+  EXPECT_EQ(text_in(folder.path() / "moved"), "first\n");
 }
 
 TEST(LogFile, WhatCannotBeOpenedIsASentence) {

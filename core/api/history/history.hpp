@@ -7,7 +7,8 @@
 
 namespace core::api {
 
-/// Returns up to `limit` changes that the caller may see, newest first. They are valid as long as the call's state.
+/// Returns up to `limit` changes of jobs and nodes that the caller may see, newest first. They are valid as long as the
+/// call's state.
 std::vector<const model::HistoryEntry*> latest_changes(const Call& call, std::size_t limit,
                                                        base::FunctionRef<bool(const model::HistoryEntry&)> is_wanted);
 std::string change_text(const model::HistoryEntry& entry);

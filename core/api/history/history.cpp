@@ -1,10 +1,12 @@
-#include "core/api/overview/history.hpp"
+#include "core/api/history/history.hpp"
 
 #include <algorithm>
 
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
 
+#include "core/api/acl/hidden.hpp"
+#include "core/api/variables/variable_access.hpp"
 #include "core/describe/text.hpp"
 #include "core/state/runs.hpp"
 #include "core/state/watch.hpp"
@@ -14,6 +16,10 @@ namespace {
 
 namespace json = boost::json;
 using Kind = model::HistoryKind;
+using Topic = model::HistoryTopic;
+
+// These are all that release 0.5.0 had, and its callers expect no others.
+constexpr Topic jobs_and_nodes[] = {Topic::job, Topic::node};
 
 std::string_view level_of_change(Kind kind) {
   if (kind == Kind::deployed) return "success";
@@ -34,6 +40,62 @@ json::value run_json(const Call& call, const std::optional<model::JobRun>& run) 
                       {"EndTime", run->end_time},
                       {"Count", run->count},
                       {"Collected", !run->job_id.empty() && summary == nullptr}};
+}
+
+std::string_view object_of(Kind kind) {
+  if (kind == Kind::variable_written || kind == Kind::variable_deleted) return "variable";
+  if (kind == Kind::policy_written || kind == Kind::policy_deleted) return "policy";
+  if (kind == Kind::role_written || kind == Kind::role_deleted) return "role";
+  if (kind == Kind::auth_method_written || kind == Kind::auth_method_deleted) return "auth method";
+  if (kind == Kind::binding_rule_written || kind == Kind::binding_rule_deleted) return "binding rule";
+  return "token";
+}
+
+bool is_visible(const Call& call, const model::HistoryEntry& entry) {
+  const Topic topic = entry.topic();
+  if (topic == Topic::job || topic == Topic::dispatch) return call.is_listed(entry.namespace_);
+  if (topic == Topic::node) return call.identity.rights->on_nodes().may("read");
+  if (topic != Topic::variable) return call.identity.rights->is_management();
+  return (call.namespace_() == "*" || call.namespace_() == entry.namespace_) &&
+         may_use_variable(call, "list", entry.namespace_, entry.subject_id);
+}
+
+std::vector<const model::HistoryEntry*> latest_of(const Call& call, std::span<const Topic> topics, std::size_t limit,
+                                                  base::FunctionRef<bool(const model::HistoryEntry&)> is_wanted) {
+  std::vector<const model::HistoryEntry*> all;
+  for (const Topic topic : topics) {
+    const auto merged = std::ssize(all);
+    call.state().history_of_topic(topic, [&](const auto& entry) { return all.push_back(entry.get()), true; });
+    std::ranges::inplace_merge(all, all.begin() + merged, {}, &model::HistoryEntry::index);
+  }
+  std::vector<const model::HistoryEntry*> out;
+  for (auto at = all.rbegin(); at != all.rend() && out.size() < limit; ++at)
+    if (is_wanted(**at) && is_visible(call, **at)) out.push_back(*at);
+  return out;
+}
+
+/// Returns the topics that `type` names, without those that cannot have the job or node that is asked for.
+std::expected<std::vector<Topic>, Answer> asked_topics(const Query& query) {
+  const std::string type = query.get("type");
+  const bool names_job = !query.get("job").empty();
+  const bool names_node = !query.get("node").empty();
+  if (names_job && names_node) return std::unexpected(failure(400, "job and node cannot be used together"));
+  std::vector<Topic> out;
+  bool is_known = false;
+  for (std::size_t number = 0; number < model::history_topic_count; ++number) {
+    const auto topic = static_cast<Topic>(number);
+    if (type.empty() ? std::ranges::count(jobs_and_nodes, topic) == 0
+                     : type != "all" && type != describe::text_of(topic))
+      continue;
+    is_known = true;
+    if (names_job ? topic == Topic::job || topic == Topic::dispatch : !names_node || topic == Topic::node)
+      out.push_back(topic);
+  }
+  if (!is_known) return std::unexpected(failure(400, "type must be job, node, dispatch, variable, login, acl or all"));
+  if (out.empty())
+    return std::unexpected(
+        failure(400, fmt::format("type {} cannot be used with {}", type, names_job ? "job" : "node")));
+  return out;
 }
 
 }  // namespace
@@ -102,70 +164,107 @@ std::string change_text(const model::HistoryEntry& entry) {
       return fmt::format("Version {} was skipped: {}", entry.version, entry.detail);
     case Kind::discarded:
       return fmt::format("Version {} was discarded while it waited", entry.version);
+    case Kind::dispatched:
+      return fmt::format("\"{}\" was dispatched", entry.detail);
+    case Kind::logged_in:
+      return "The token was created by a login";
+    case Kind::acl_bootstrapped:
+      return "The token was created by the ACL bootstrap";
+    case Kind::variable_written:
+    case Kind::token_written:
+    case Kind::policy_written:
+    case Kind::role_written:
+    case Kind::auth_method_written:
+    case Kind::binding_rule_written:
+      return fmt::format("The {} was {}", object_of(entry.kind), entry.from == 0 ? "created" : "updated");
+    case Kind::variable_deleted:
+    case Kind::token_deleted:
+    case Kind::policy_deleted:
+    case Kind::role_deleted:
+    case Kind::auth_method_deleted:
+    case Kind::binding_rule_deleted:
+      return fmt::format("The {} was deleted", object_of(entry.kind));
   }
   return "";
 }
 
 json::value author_json(const model::HistoryEntry& entry) {
   if (entry.author == nullptr) return nullptr;
-  return json::object{{"Name", entry.author->name}, {"AccessorID", entry.author->accessor_id}};
+  json::object out{{"Name", entry.author->name}, {"AccessorID", entry.author->accessor_id}};
+  if (!entry.author->subject.empty()) out["Subject"] = entry.author->subject;
+  return out;
 }
 
 json::object change_json(const model::HistoryEntry& entry) {
   json::object out{{"Time", entry.time},
                    {"Index", entry.index},
+                   {"Type", describe::text_of(entry.topic())},
                    {"Kind", describe::text_of(entry.kind)},
                    {"Level", level_of_change(entry.kind)},
                    {"Text", change_text(entry)},
                    {"Author", author_json(entry)}};
-  if (entry.is_of_node()) {
-    out["NodeID"] = entry.subject_id;
-    out["NodeName"] = entry.detail;
-  } else {
-    out["Namespace"] = entry.namespace_;
-    out["JobID"] = entry.subject_id;
-    out["Version"] = entry.version;
+  if (!entry.namespace_.empty()) out["Namespace"] = entry.namespace_;
+  switch (entry.topic()) {
+    case Topic::job:
+      out["JobID"] = entry.subject_id;
+      out["Version"] = entry.version;
+      break;
+    case Topic::node:
+      out["NodeID"] = entry.subject_id;
+      out["NodeName"] = entry.detail;
+      break;
+    case Topic::dispatch:
+      out["JobID"] = entry.subject_id;
+      out["DispatchedJobID"] = entry.detail;
+      break;
+    case Topic::variable:
+      out["Path"] = entry.subject_id;
+      break;
+    case Topic::login:
+    case Topic::acl:
+      out["Object"] = object_of(entry.kind);
+      out["ID"] = entry.subject_id;
+      out["Name"] = entry.detail;
+      break;
   }
   return out;
 }
 
 std::vector<const model::HistoryEntry*> latest_changes(const Call& call, std::size_t limit,
                                                        base::FunctionRef<bool(const model::HistoryEntry&)> is_wanted) {
-  std::vector<const model::HistoryEntry*> all;
-  call.state().rows<state::HistoryEntries>("", [&](const auto& entry) { return all.push_back(entry.get()), true; });
-  const auto of_nodes = std::ranges::partition_point(all, [](const auto* entry) { return !entry->is_of_node(); });
-  std::ranges::inplace_merge(all, of_nodes, {}, &model::HistoryEntry::index);
-  const bool sees_nodes = call.identity.rights->on_nodes().may("read");
-  std::vector<const model::HistoryEntry*> out;
-  for (auto at = all.rbegin(); at != all.rend() && out.size() < limit; ++at)
-    if (is_wanted(**at) && ((*at)->is_of_node() ? sees_nodes : call.is_listed((*at)->namespace_))) out.push_back(*at);
-  return out;
+  return latest_of(call, jobs_and_nodes, limit, is_wanted);
 }
 
 Outcome history_list(Call& call) {
+  const auto topics = asked_topics(call.query);
+  if (!topics) return topics.error();
+  if (auto refused = refusal_of_topics(call, *topics)) return std::move(*refused);
   const std::string job = call.query.get("job");
   const std::string node = call.query.get("node");
-  if (!job.empty() && !node.empty()) return failure(400, "job and node cannot be used together");
-  if (!(node.empty() && call.may("read-job", call.namespace_())) &&
-      !(job.empty() && call.identity.rights->on_nodes().may("read")))
-    return permission_denied();
   const auto limit = call.query.number("limit", 100);
   if (!limit || *limit == 0) return failure(400, "limit must be a positive whole number");
   const auto is_wanted = [&](const model::HistoryEntry& entry) {
-    if (entry.is_of_node()) return job.empty() && (entry.subject_id.starts_with(node) || entry.detail == node);
-    return node.empty() && (job.empty() || entry.subject_id == job);
+    if (entry.is_of_node()) return entry.subject_id.starts_with(node) || entry.detail == node;
+    return job.empty() || entry.subject_id == job;
   };
   constexpr state::Table table = state::Table::history_entries;
   return read(call, index_of(call, table), {everything(table)}, [&] {
     json::array entries;
-    for (const model::HistoryEntry* entry : latest_changes(call, *limit, is_wanted))
+    for (const model::HistoryEntry* entry : latest_of(call, *topics, *limit, is_wanted))
       entries.push_back(change_json(*entry));
-    return json_answer(call, json::object{{"Enabled", call.state().keeps_history()}, {"Entries", std::move(entries)}});
+    return json_answer(call, json::object{{"Enabled", call.state().keeps_history()},
+                                          {"EnabledForAllTypes", call.state().keeps_full_history()},
+                                          {"Entries", std::move(entries)},
+                                          {"Hidden", hidden_from(call, *topics)}});
   });
 }
 
 Outcome history_start(Call& call) {
-  return Write{state::SetClusterMetadata{.time = call.now.wall, .starts_history = true}, done()};
+  // Beside a server of level 5, this starts what that level has.
+  static_assert(state::level_of_full_history == state::level_of_admissions);
+  return Write{state::SetClusterMetadata{
+                   .time = call.now.wall, .starts_history = true, .starts_full_history = call.view.knows_admissions()},
+               done()};
 }
 
 Outcome job_runs(Call& call) {
