@@ -144,6 +144,8 @@ class View {
   virtual std::vector<Member> members() const = 0;
   /// The servers of this region that have failed, are impaired, have warnings or are not Raft peers.
   virtual std::vector<TroubledServer> troubled_servers() const { return {}; }
+  /// See server::Server::unheard_nodes().
+  virtual std::vector<std::string> unheard_nodes() const { return {}; }
   /// Raft has two servers, and both vote.
   virtual bool has_two_voters() const { return false; }
   virtual std::vector<RaftPeer> raft_peers() const = 0;
@@ -254,6 +256,8 @@ struct Write {
   bool then_again = false;
   /// In place of `answer`: the request goes on with this, whether the state took the command or refused it.
   std::shared_ptr<const NextStep> next{};
+  /// Who changes what, if the agent that received the request audits it (acl/audit_facts.hpp). serve() sets it.
+  std::string audit_facts{};
 };
 /// Sends a volume call (core/wire/rpc/volume_call.hpp) to a node. The request goes on with its answer.
 struct CallNode {

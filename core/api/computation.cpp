@@ -23,6 +23,7 @@ class FrozenView final : public View {
         leader_address_(live.leader_address()),
         issuer_(live.issuer()),
         troubled_servers_(live.troubled_servers()),
+        unheard_nodes_(live.unheard_nodes()),
         acl_(live.acl()),
         vaults_(live.vaults()),
         consul_identities_(live.consul_identities()),
@@ -54,6 +55,7 @@ class FrozenView final : public View {
   const jobspec::ConsulIdentities& consul_identities() const override { return consul_identities_; }
   server::JobLimits job_limits() const override { return job_limits_; }
   std::vector<TroubledServer> troubled_servers() const override { return troubled_servers_; }
+  std::vector<std::string> unheard_nodes() const override { return unheard_nodes_; }
   Duration last_contact() const override { return last_contact_; }
   Duration root_key_rotation() const override { return root_key_rotation_; }
 
@@ -95,6 +97,7 @@ class FrozenView final : public View {
   std::string leader_address_;
   std::string issuer_;
   std::vector<TroubledServer> troubled_servers_;
+  std::vector<std::string> unheard_nodes_;
   AclSettings acl_;
   jobspec::VaultClusters vaults_;
   std::optional<consul::Config> consul_;

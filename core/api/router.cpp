@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "core/api/acl/audit_facts.hpp"
 #include "core/api/acl/author.hpp"
 #include "core/api/admission.hpp"
 #include "core/api/catalogue.hpp"
@@ -338,6 +339,7 @@ Outcome serve(const View& view, const Request& request, const Admitted& admitted
   call.shared_answer = shared_answer;
   Outcome outcome = run_handler(call, *admitted.route);
   if (budget.is_used_up()) return over_budget(budget);
+  set_audit_facts(call, outcome);
   set_author(call, outcome);
   if (const auto* write = base::get_if<Write>(&outcome))
     if (std::string why = server::refusal_of_rows(write->command); !why.empty()) return failure(413, std::move(why));

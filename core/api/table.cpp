@@ -5,12 +5,13 @@
 #include "core/api/agent/inspection.hpp"
 #include "core/api/catalogue.hpp"
 #include "core/api/cluster/routes.hpp"
+#include "core/api/history/history.hpp"
 #include "core/api/jobs/job_gates.hpp"
 #include "core/api/jobs/job_holds.hpp"
 #include "core/api/jobs/job_redeploy.hpp"
 #include "core/api/namespaces/authority.hpp"
 #include "core/api/operator/archive_route.hpp"
-#include "core/api/overview/history.hpp"
+#include "core/api/operator/webhook.hpp"
 #include "core/api/overview/routes.hpp"
 #include "core/api/plans/routes.hpp"
 #include "core/api/route.hpp"
@@ -283,6 +284,7 @@ constexpr Route table[] = {
     {Method::get, "/v1/nodes/topology", By::follower, node("read"), nodes_topology, Waits::for_a_change},
     {Method::get, "/v1/history", By::follower, ByHandler{"read-job or node:read"}, history_list, Waits::for_a_change},
     {Method::put, "/v1/history/start", By::leader, as_operator("write"), history_start},
+    {Method::put, "/v1/operator/webhook/test", By::server, as_operator("write"), webhook_test},
     {Method::put, "/v1/jobs/plan", By::leader, ByHandler{"read-job and that of each action", "read-job"}, jobs_plan},
     {Method::put, "/v1/nodes/drain/plan", By::leader, node("read"), nodes_drain_plan},
     Route{Method::get, "/v1/status/index", By::follower, AnyToken{}, state_index, Waits::for_a_change}.on_loop(),

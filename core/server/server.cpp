@@ -252,6 +252,11 @@ const Autopilot& Server::autopilot() const {
 }
 model::AutopilotConfig Server::autopilot_config() const { return machine_->leader().autopilot_config(); }
 
+std::vector<std::string> Server::unheard_nodes(Now now) const {
+  if (!machine_->leader().leadership()) return {};
+  return machine_->leader().leadership()->get<Nodes>().unheard(now);
+}
+
 Server::Stats Server::stats() const {
   if (!machine_->leader().leadership()) return {};
   const auto& scheduling = machine_->leader().leadership()->get<Scheduling>();

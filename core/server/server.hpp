@@ -311,6 +311,9 @@ class Server {
     std::size_t broker_ready = 0, broker_waiting = 0, broker_unacked = 0, blocked = 0, plan_queue = 0, heartbeats = 0;
   };
   Stats stats() const;
+  /// The IDs of up to 100 nodes that should have reported to this leader by now and never have, although they are not
+  /// down yet. Empty on a follower.
+  std::vector<std::string> unheard_nodes(Now now) const;
   /// By Nomad's names, without the "nomad." before them: "raft.apply" and so on, since the start.
   std::vector<base::Metric> metrics(Now now) const;
   /// How the region's servers do, as the leader last saw them.

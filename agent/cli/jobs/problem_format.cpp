@@ -98,7 +98,7 @@ std::string format_job_problems(const Json& health, const Style& style) {
 std::string format_root_causes(const Json& causes, const Style& style) {
   std::vector<std::string> blocks;
   for (const Json& cause : items(causes)) blocks.push_back(format_root_cause(cause, style));
-  return blocks.empty() ? "No problems" : join(blocks, "\n\n");
+  return join(blocks, "\n\n");
 }
 
 }  // namespace agent::cli

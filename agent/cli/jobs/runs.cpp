@@ -74,7 +74,8 @@ std::string format_author(const Json& author, const Style& style) {
   if (!author.is_object()) return "cluster";
   const std::string accessor = text(author, "AccessorID");
   if (accessor.empty()) return text(author, "Name");
-  return trimmed(fmt::format("{} (token {})", text(author, "Name"), style.id(accessor)));
+  const std::string subject = has(author, "Subject") ? text(author, "Subject") + " via " : "";
+  return trimmed(fmt::format("{}{} (token {})", subject, text(author, "Name"), style.id(accessor)));
 }
 
 int report_run(Call& call, const std::string& job_id, const Json& run) {

@@ -47,6 +47,19 @@ int show_list(Call& call, const Kind& kind, std::string_view title, std::string_
   return 0;
 }
 
+// Servers that lack this query return their usual list, in which no volume has that state.
+void warn_of_unknown_volumes(Call& call, Query query) {
+  query.insert({{"type", "host"}, {"unknown", "true"}});
+  const Json volumes = call.api().get(host_volumes.list, query).value_or(Json());
+  for (const Json& one : items(volumes))
+    if (text(one, "State") == "unknown")
+      call.warn(
+          fmt::format("Node {} has the volume {}, which the servers do not know. To use its data, run \"nomad volume "
+                      "register\" with node_id = {} and host_path = {}.",
+                      quoted(text(one, "NodeName")), quoted(text(one, "Name")), quoted(text(one, "NodeID")),
+                      quoted(text(one, "HostPath"))));
+}
+
 int show_external(Call& call, const std::string& plugin_id) {
   for (std::string token;;) {
     const auto page =
@@ -111,6 +124,8 @@ int volume_status(Call& call) {
   if (flags.type != "csi")
     code = show_list(call, host_volumes, "Dynamic Host Volumes", "dynamic host volumes", flags.verbose,
                      {{"node_id", node}, {"node_pool", pool}});
+  if (flags.type != "csi" && code == 0 && !call.wants_format())
+    warn_of_unknown_volumes(call, {{"node_id", node}, {"node_pool", pool}});
   if (flags.type.empty()) call.output("");
   if (flags.type != "host") code |= list_csi_volumes(call, flags.verbose);
   return code;

@@ -9,8 +9,9 @@
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
 
+#include "core/api/history/history.hpp"
 #include "core/api/overview/causes.hpp"
-#include "core/api/overview/history.hpp"
+#include "core/model/node_events.hpp"
 
 namespace core::api {
 namespace {
@@ -89,7 +90,7 @@ std::vector<ActivityFeed::Entry> ActivityFeed::node_entries() const {
   std::vector<Entry> out;
   for (auto [message, events] : node_events_) {
     // A node event has no type but its message.
-    const std::string_view level = message == "Node heartbeat missed" ? "error" : "info";
+    const std::string_view level = message == model::node_event::heartbeat_missed ? "error" : "info";
     std::ranges::stable_sort(events, {}, [](const auto& event) { return event.first->timestamp.unix_ns; });
     for (std::size_t first = 0, end = 0; first < events.size(); first = end) {
       std::set<std::string_view> nodes;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/api/allocs/task_events.hpp"
+#include "core/api/overview/client_findings.hpp"
 #include "core/describe/text.hpp"
 
 namespace core::api {
@@ -52,13 +53,13 @@ std::string check_words(const std::string& check, const std::string& service) {
 
 Problem check_problem(const model::Allocation& alloc) {
   const model::UnhealthyCheck& worst = worst_check(alloc);
-  return alloc_problem(alloc, {"check-failing", "A check fails", "",
-                               fmt::format(R"(Group "{}" is running, but the {} {}.)", alloc.task_group,
-                                           check_words(worst.check, worst.service),
-                                           worst.pending    ? "has not passed since its task started"
-                                           : worst.flapping ? "fails now and then"
-                                                            : "fails"),
-                               alloc.modify_time, check_facts(alloc)});
+  return alloc_problem(alloc, cause_of("check-failing", "",
+                                       fmt::format(R"(Group "{}" is running, but the {} {}.)", alloc.task_group,
+                                                   check_words(worst.check, worst.service),
+                                                   worst.pending    ? "has not passed since its task started"
+                                                   : worst.flapping ? "fails now and then"
+                                                                    : "fails"),
+                                       alloc.modify_time, check_facts(alloc)));
 }
 
 bool is_first_pass_overdue(const model::Allocation& alloc, WallTime now) {
@@ -87,17 +88,12 @@ bool waited_for_checks(const model::Allocation& alloc) {
   return is_checked;
 }
 
-Problem as_warning(Problem problem) {
-  problem.is_critical = false;
-  return problem;
-}
-
 }  // namespace
 
 TaskCause unhealthy_cause(const model::Allocation& alloc) {
   if (auto cause = prestart_wait(alloc)) return std::move(*cause);
-  TaskCause out{"unhealthy",       "Not healthy",     "", "The allocation was marked unhealthy.",
-                alloc.modify_time, check_facts(alloc)};
+  TaskCause out =
+      cause_of("unhealthy", "", "The allocation was marked unhealthy.", alloc.modify_time, check_facts(alloc));
   for (const auto& [name, task] : alloc.task_states)
     for (const model::TaskEvent& event : events_of(task)) {
       if (event.type != "Alloc Unhealthy") continue;
@@ -122,8 +118,8 @@ std::optional<TaskCause> undecided_cause(const model::Allocation& alloc, const m
         stopped = std::min(stopped, WallTime{event.time} + -group.shutdown_delay.value_or(Duration{}));
   const WallTime started = std::max(last_start(alloc), WallTime{deployment.create_time});
   if (stopped < started + group.update->min_healthy_time + health_report_grace) return std::nullopt;
-  TaskCause out{"unhealthy",       "Not healthy",     "", "Its tasks ran, but their checks did not pass in time.",
-                alloc.modify_time, check_facts(alloc)};
+  TaskCause out = cause_of("unhealthy", "", "Its tasks ran, but their checks did not pass in time.", alloc.modify_time,
+                           check_facts(alloc));
   if (alloc.client_status == model::ClientStatus::running && out.facts.check.empty()) return std::nullopt;
   out.facts.reason = "check";
   return out;
@@ -131,13 +127,9 @@ std::optional<TaskCause> undecided_cause(const model::Allocation& alloc, const m
 
 Problem AllocJudge::unreachable(const model::Allocation& alloc) const {
   const Outage* const outage = cluster_.outage_of(alloc.node_id);
-  return alloc_problem(alloc, {"node-unreachable",
-                               "Node is unreachable",
-                               "",
-                               cluster_.outage_text(alloc),
-                               alloc.modify_time,
-                               {.shared_key = outage != nullptr ? outage->key : "",
-                                .shared_text = "Nodes stopped sending heartbeats."}});
+  return alloc_problem(alloc, cause_of("node-unreachable", "", cluster_.outage_text(alloc), alloc.modify_time,
+                                       {.shared_key = outage != nullptr ? outage->key : "",
+                                        .shared_text = "Nodes stopped sending heartbeats."}));
 }
 
 const model::Allocation* AllocJudge::failed_predecessor(const model::Allocation& alloc) const {
@@ -157,10 +149,9 @@ Problem AllocJudge::task_problem(const model::Allocation& alloc, TaskCause cause
     cause.time = std::min(cause.time, one->create_time);
     spend_on_row(call_.budget);
   }
-  const bool is_canary = alloc.deployment_status && alloc.deployment_status->canary;
-  if ((is_canary || earlier > 0) && !cause.text.ends_with('.')) cause.text += '.';
-  if (is_canary) cause.text += fmt::format(" This is a canary of version {}.", alloc.job->version);
-  if (earlier > 0) cause.text += fmt::format(" At least {} failed too.", counted(earlier, "earlier allocation"));
+  if (alloc.deployment_status && alloc.deployment_status->canary)
+    add_note(cause, fmt::format("This is a canary of version {}.", alloc.job->version));
+  if (earlier > 0) add_note(cause, fmt::format("At least {} failed too.", counted(earlier, "earlier allocation")));
   return alloc_problem(alloc, std::move(cause));
 }
 
@@ -168,9 +159,11 @@ std::optional<Problem> AllocJudge::failure(const model::Allocation& alloc, model
   const WallTime now = call_.now.wall;
   if (serving == model::Serving::node_unreachable || alloc.client_status == model::ClientStatus::lost)
     return unreachable(alloc);
+  if (serving != model::Serving::serving)
+    if (auto problem = engine_problem(call_, alloc)) return problem;
   if (auto cause = task_cause(alloc, now)) return task_problem(alloc, std::move(*cause));
   if (alloc.client_status == model::ClientStatus::failed)
-    return alloc_problem(alloc, {"task-failed", "Allocation failed", "", alloc.client_description, alloc.modify_time});
+    return alloc_problem(alloc, cause_of("task-failed/allocation", "", alloc.client_description, alloc.modify_time));
   if (serving == model::Serving::checks_failing) return check_problem(alloc);
   if (!alloc.deployment_status || alloc.deployment_status->healthy != true) {
     // A replacement inherits its predecessor's problem until it has run for recovery_time. Otherwise a repeatedly
@@ -188,7 +181,9 @@ std::optional<Problem> AllocJudge::deployment_problem(const model::Allocation& a
   if (deployment_ == nullptr || alloc.deployment_id != deployment_->id) return std::nullopt;
   if (alloc.deployment_status && alloc.deployment_status->healthy == false) {
     auto failed = failure_times(alloc).empty() ? std::nullopt : past_task_cause(alloc);
-    return alloc_problem(alloc, failed ? std::move(*failed) : unhealthy_cause(alloc));
+    Problem out = alloc_problem(alloc, failed ? std::move(*failed) : unhealthy_cause(alloc));
+    out.is_critical = true;  // even if it only waits for a prestart task
+    return out;
   }
   const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group);
   if (!deployment_->active() || serving == model::Serving::tasks_not_running || group == nullptr || !group->update ||
@@ -199,30 +194,33 @@ std::optional<Problem> AllocJudge::deployment_problem(const model::Allocation& a
   // An allocation that was updated in place is older than its deployment, and must become healthy again.
   started = std::max(started, WallTime{deployment_->create_time});
   if (call_.now.wall < started + needed + health_report_grace) return std::nullopt;
-  TaskCause cause{"unhealthy", "Deployment is stuck", "", "", started.unix_ns, check_facts(alloc)};
+  TaskCause cause = cause_of("unhealthy/stuck", "", "", started.unix_ns, check_facts(alloc));
   const std::string what = cause.facts.check.empty() ? "it has not been healthy"
                                                      : fmt::format("the {} has not passed",
                                                                    check_words(cause.facts.check, cause.facts.service));
   cause.text = fmt::format("Group \"{}\" is running, but {} continuously for {}.", alloc.task_group, what,
                            describe::duration_text(needed));
-  return as_warning(alloc_problem(alloc, std::move(cause)));
+  return alloc_problem(alloc, std::move(cause));
 }
 
 std::optional<Problem> AllocJudge::warning(const model::Allocation& alloc, model::Serving serving) const {
   if (serving == model::Serving::tasks_not_running)
     if (auto problem = slow_start(alloc)) return problem;
-  return recent_failures(alloc);
+  auto problem = engine_problem(call_, alloc);
+  if (!problem) problem = recent_failures(alloc);
+  if (!problem) problem = finding_warning(alloc);
+  if (problem) problem->is_critical = false;
+  return problem;
 }
 
 std::optional<Problem> AllocJudge::slow_start(const model::Allocation& alloc) const {
   const bool is_batch = alloc.job->runs_to_completion();
   if (auto cause = prestart_wait(alloc)) {
     if (call_.now.wall < WallTime{cause->time} + (is_batch ? start_grace : prestart_grace)) return std::nullopt;
-    return as_warning(alloc_problem(alloc, std::move(*cause)));
+    return alloc_problem(alloc, std::move(*cause));
   }
   if (last_start(alloc).is_set() || call_.now.wall < WallTime{alloc.create_time} + start_grace) return std::nullopt;
-  TaskCause cause{"slow-start", "Slow start", "", "Its client has not reported on the allocation yet.",
-                  alloc.create_time};
+  TaskCause cause = cause_of("slow-start", "", "Its client has not reported on the allocation yet.", alloc.create_time);
   std::int64_t latest = 0;
   for (const auto& [name, task] : alloc.task_states) {
     const std::vector<model::TaskEvent> events = events_of(task);
@@ -232,7 +230,7 @@ std::optional<Problem> AllocJudge::slow_start(const model::Allocation& alloc) co
     cause.text =
         fmt::format("Task \"{}\" has not started yet. Its last event: {}", name, events.back().display_message);
   }
-  return as_warning(alloc_problem(alloc, std::move(cause)));
+  return alloc_problem(alloc, std::move(cause));
 }
 
 std::optional<Problem> AllocJudge::recent_failures(const model::Allocation& alloc) const {
@@ -249,12 +247,11 @@ std::optional<Problem> AllocJudge::recent_failures(const model::Allocation& allo
   const Duration shown_for = times.size() > 1 ? std::max(failure_shown_for, 2 * (last - times[1])) : failure_shown_for;
   auto cause = call_.now.wall < last + shown_for ? past_task_cause(*failed) : std::nullopt;
   if (!cause) return std::nullopt;
-  cause->kind = "restarts";
-  cause->title = times.size() > 1 ? "Fails repeatedly" : "Failed recently";
   cause->facts.failures = std::ssize(times);
   // What kept an earlier allocation from starting does not hold up this one.
   cause->facts.shared_key.clear();
-  return as_warning(alloc_problem(*failed, std::move(*cause)));
+  const auto kind = times.size() > 1 ? model::ProblemKind("restarts/repeated") : model::ProblemKind("restarts");
+  return alloc_problem(*failed, cause_of(kind, cause->task, cause->text, cause->time, cause->facts));
 }
 
 }  // namespace core::api

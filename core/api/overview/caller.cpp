@@ -6,6 +6,7 @@
 #include <boost/json/array.hpp>
 
 #include "core/api/overview/routes.hpp"
+#include "core/api/variables/variable_access.hpp"
 
 namespace core::api {
 namespace {
@@ -17,23 +18,6 @@ boost::json::array capability_names(acl::Allowed<Capability> allowed, std::span<
     if (const auto capability = Capability::find(name); name != "deny" && capability && allowed.may(*capability))
       out.emplace_back(name);
   return out;
-}
-
-/// Whether the caller may write variables under at least one path.
-bool may_write_some_variable(const Call& call) {
-  if (call.identity.rights->is_management()) return true;
-  const auto holder = holder_of(call.state(), secret_of(call.request), call.now.wall);
-  if (!holder) return false;
-  const auto writes = [](const acl::PathRule& rule) {
-    return std::ranges::find(rule.capabilities, "write") != rule.capabilities.end();
-  };
-  return std::ranges::any_of(holder->policies, [&](const state::Ref<model::AclPolicy>& stored) {
-    if (!stored->rules.contains("variables") || !call.budget.spend(100 * stored->rules.size())) return false;
-    const auto policy = acl::parse(stored->rules);
-    return policy && std::ranges::any_of(policy->namespaces, [&](const acl::NamespaceRule& rule) {
-             return rule.variables && std::ranges::any_of(rule.variables->paths, writes);
-           });
-  });
 }
 
 }  // namespace
@@ -55,7 +39,7 @@ Outcome caller_capabilities(Call& call) {
                                 {"Agent", capability_names(rights.on_agents(), acl::general_capabilities)},
                                 {"Plugin", capability_names(rights.on_plugins(), acl::general_capabilities)},
                                 {"Operator", capability_names(rights.as_operator(), acl::operator_capabilities)},
-                                {"MayWriteVariables", may_write_some_variable(call)},
+                                {"MayWriteVariables", may_use_some_variable(call, "write", "*")},
                                 {"Variable", capability_names(on_variable, acl::variable_capabilities)}});
 }
 

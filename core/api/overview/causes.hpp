@@ -11,6 +11,7 @@
 
 #include "core/model/allocation.hpp"
 #include "core/model/node.hpp"
+#include "core/model/problem_kinds.hpp"
 
 namespace core::api {
 
@@ -52,6 +53,7 @@ struct CauseFacts {
   std::optional<std::int64_t> failed_version{};
   std::vector<std::string> alloc_ids{};  // the failed allocations of a reverted version
   std::string log_task{};                // for a problem of a whole group, the task whose log may have the cause
+  std::string notes{};                   // the sentences that follow the cause itself
 };
 
 // placement_causes.cpp
@@ -77,8 +79,16 @@ struct TaskCause {
   std::string text;
   std::int64_t time = 0;  // Unix nanoseconds
   CauseFacts facts{};
+  std::optional<model::ProblemKind> row{};  // of `kind` and `title`; it gives the problem's severity
 };
 
+TaskCause cause_of(model::ProblemKind kind, std::string task, std::string text, std::int64_t time,
+                   CauseFacts facts = {});
+/// Adds a sentence to the cause and its notes.
+void add_note(TaskCause& cause, std::string_view sentence);
+/// For a task that waits for `facts.variable`: returns the sentence, and sets `facts.shared_text`.
+std::string word_variable_wait(const model::Task* spec, std::string_view task, std::string_view finding,
+                               CauseFacts& facts);
 /// The words with which a cause names the variable that a task waits for.
 std::string variable_need(std::string_view path);
 /// Returns the current problem of a task in this allocation, or nullopt if all tasks are running or starting normally.

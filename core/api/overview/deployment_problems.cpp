@@ -45,15 +45,15 @@ std::optional<TaskCause> failure_cause_in(const model::Allocation& alloc, const 
   return alloc.health() == false ? std::optional(unhealthy_cause(alloc)) : std::nullopt;
 }
 
-/// Describes the deployment's allocations for which `cause_of` finds a cause.
+/// Describes the deployment's allocations for which `find_cause` finds a cause.
 std::optional<Problem> failed_allocs(const Call& call, const model::Deployment& deployment,
-                                     decltype(failure_cause_in)& cause_of) {
+                                     decltype(failure_cause_in)& find_cause) {
   std::optional<Problem> out;
   std::vector<std::string> ids;
   std::int64_t count = 0;
   call.state().allocs_of_job(deployment.namespace_, deployment.job_id, [&](const state::Ref<model::Allocation>& alloc) {
     if (alloc->deployment_id != deployment.id || alloc->job == nullptr) return spend_on_row(call.budget);
-    auto cause = cause_of(*alloc, deployment);
+    auto cause = find_cause(*alloc, deployment);
     if (!cause) return spend_on_row(call.budget);
     ++count;
     if (ids.size() < max_reverted_allocs_named) ids.push_back(alloc->id);
@@ -86,21 +86,19 @@ std::string failed_placement(const Call& call, const model::Deployment& deployme
 
 std::optional<Problem> deployment_state_problem(const model::Job& job, const model::Deployment& deployment) {
   if (deployment.job_version != job.version) return std::nullopt;
-  const auto problem = [&](std::string_view kind, std::string_view title, std::string_view text) {
-    Problem out =
-        job_problem(job, kind, title, fmt::format("Version {}: {}.", job.version, text), deployment.modify_time);
-    out.is_critical = deployment.status == model::DeploymentStatus::failed;
+  const auto problem = [&](model::ProblemKind kind, std::string_view text) {
+    Problem out = job_problem(job, kind, fmt::format("Version {}: {}.", job.version, text), deployment.modify_time);
     out.facts.deployment_id = deployment.id;
     return out;
   };
   const auto is_done = [](const auto& group) { return group.second.desired_canaries == 0 || group.second.is_done(); };
   if (deployment.status == model::DeploymentStatus::failed)
-    return problem("deployment-failed", "Deployment failed", deployment.status_description);
+    return problem("deployment-failed", deployment.status_description);
   if (deployment.status == model::DeploymentStatus::paused)
-    return problem("deployment-paused", "Deployment is paused", "the deployment does not continue until it is resumed");
+    return problem("deployment-paused", "the deployment does not continue until it is resumed");
   if (deployment.active() && deployment.requires_promotion() && !deployment.promotes_itself() &&
       std::ranges::all_of(deployment.task_groups, is_done))
-    return problem("needs-promotion", "Waiting for promotion", "the canaries are healthy and ready to be promoted");
+    return problem("needs-promotion", "the canaries are healthy and ready to be promoted");
   return std::nullopt;
 }
 
@@ -109,7 +107,7 @@ std::optional<Problem> revert_problem(const Call& call, const model::Job& job) {
   const model::Deployment* const failed = job.version >= 2 ? reverting_deployment(call, job) : nullptr;
   const auto restored = failed != nullptr ? restored_version(call, job, failed->job_version) : std::nullopt;
   if (!restored) return std::nullopt;
-  const Problem revert = job_problem(job, "reverted", "Update was reverted", "", job.submit_time);
+  const Problem revert = job_problem(job, "reverted", "", job.submit_time);
   Problem out = failed_allocs(call, *failed, failure_cause_in).value_or(revert);
   if (out.cause.empty()) out.cause = failed_placement(call, *failed);
   if (out.cause.empty()) out = failed_allocs(call, *failed, undecided_cause).value_or(revert);
@@ -120,9 +118,9 @@ std::optional<Problem> revert_problem(const Call& call, const model::Job& job) {
   out.title = revert.title;
   out.time = revert.time;
   out.root_key = revert.root_key;
-  out.is_critical = false;
+  out.is_critical = revert.is_critical;
   out.own_count = 0;
-  out.facts.advice = "Correct the job and run it again. This warning stays until the job's next version.";
+  out.facts.advice = revert.facts.advice;
   out.facts.deployment_id = failed->id;
   out.facts.failed_version = static_cast<std::int64_t>(failed->job_version);
   return out;

@@ -7,9 +7,11 @@
 #include <utility>
 
 #include "core/api/overview/alloc_problems.hpp"
+#include "core/api/overview/client_findings.hpp"
 #include "core/api/overview/deployment_problems.hpp"
 #include "core/api/overview/line_problems.hpp"
 #include "core/api/overview/run_problems.hpp"
+#include "core/api/overview/stalls.hpp"
 #include "core/api/overview/tested_causes.hpp"
 #include "core/api/overview/unplaced.hpp"
 #include "core/api/overview/waits.hpp"
@@ -32,8 +34,8 @@ bool is_starting(const model::Allocation& alloc, model::Serving serving) {
                              [](const auto& task) { return task.second.state == model::TaskRunState::pending; });
 }
 
-bool is_unstable(const Problem& problem) { return problem.kind == "restarts" && problem.facts.failures > 1; }
-bool is_revert(const Problem& problem) { return problem.kind == "reverted"; }
+bool is_unstable(const Problem& problem) { return problem.is("restarts") && problem.facts.failures > 1; }
+bool is_revert(const Problem& problem) { return problem.is("reverted"); }
 
 /// `word_only` may leave out warnings that do not change JobHealth::health.
 enum class HealthDetail { all, word_only };
@@ -51,18 +53,22 @@ class Diagnosis {
       if (auto problem = deployment_state_problem(job_, *deployment_)) out_.problems.push_back(std::move(*problem));
     if (auto problem = revert_problem(call_, job_)) out_.problems.push_back(std::move(*problem));
     for (Problem& problem : out_.problems) test_task_cause(call_, problem);
+    for (Problem& problem : out_.problems) add_findings(call_, problem);
     find_unregistered();
     link_consequences();
     for (Problem& problem : out_.problems)
-      if (problem.kind == "crash-loop" && job_.runs_to_completion() && job_.status == model::JobStatus::dead)
-        problem.title = "Job failed";
+      if (problem.is("crash-loop") && job_.runs_to_completion() && job_.status == model::JobStatus::dead)
+        problem.title = model::ProblemKind("crash-loop/ended")->title;
     for (const model::TaskGroup& group : job_.task_groups) out_.desired += group.count.value_or(0);
     if (job_.is_per_node()) out_.desired = out_.running + out_.starting + out_.failing + out_.complete + out_.unplaced;
+    find_ended_service();
+    if (detail == HealthDetail::all) find_stall();
     out_.health = verdict();
     out_.label = label();
     if (out_.label == "failed" && !job_.parent_id.empty())
       for (Problem& problem : out_.problems)
-        if (problem.facts.advice.empty()) problem.facts.advice = retry_advice(job_);
+        if (problem.facts.advice.empty())
+          problem.facts.advice = fmt::format(model::problem_kinds::retry_advice, job_.id);
     return std::move(out_);
   }
 
@@ -75,6 +81,10 @@ class Diagnosis {
     const model::Allocation* lost = nullptr;  // not replaced, and its node is still away
   };
 
+  bool has(model::ProblemKind kind) const {
+    return std::ranges::count(out_.problems, kind->name(), &Problem::kind) > 0;
+  }
+
   const model::Deployment* own_deployment() const {
     const auto latest = call_.state().latest_deployment(job_.namespace_, job_.id);
     return latest != nullptr && latest->job_create_index == job_.create_index ? latest.get() : nullptr;
@@ -84,6 +94,9 @@ class Diagnosis {
   // that reading them costs less than looking at the nodes.
   bool count_from_totals(HealthDetail detail) {
     constexpr std::int64_t min_allocs = 16;
+    // A drain can wait for steady allocations.
+    if (detail == HealthDetail::all && job_.is_service() && !call_.state().shortlists().draining_nodes().empty())
+      return false;
     const std::string prefix = state::pair_key(state::job_key(job_.namespace_, job_.id), "");
     std::map<std::string_view, GroupCounts> groups;
     std::int64_t steady = 0;
@@ -128,13 +141,34 @@ class Diagnosis {
       }
     }
     if (call_.state().shortlists().draining_nodes().empty()) return;
+    is_drained_ = job_.is_service() && std::ranges::any_of(current, [&](const model::Allocation* alloc) {
+                    const auto node = call_.state().node(alloc->node_id);
+                    return !alloc->client_terminal() && node != nullptr && node->drain_strategy;
+                  });
     for (const GroupWait& wait : waits_of(call_.state(), job_, current)) {
       if (!wait.blocks_drain) continue;
-      out_.problems.push_back(job_problem(job_, "drain-blocked", "A drain is waiting",
+      out_.problems.push_back(job_problem(job_, "drain-blocked",
                                           fmt::format("Group \"{}\": {}", wait.alloc->task_group, wait.text),
                                           call_.state().node(wait.alloc->node_id)->drain_strategy->started_at.unix_ns));
-      out_.problems.back().is_critical = false;
     }
+  }
+
+  // Garbage collection removes the allocations that have told why.
+  void find_ended_service() {
+    if (!job_.is_service() || job_.status != model::JobStatus::dead || out_.desired == 0 ||
+        std::ranges::any_of(out_.problems, &Problem::is_critical) || state::is_held(call_.state(), job_))
+      return;
+    out_.problems.push_back(job_problem(job_, "service-ended",
+                                        "The job is not stopped, but its allocations have ended and are not replaced.",
+                                        job_.submit_time));
+  }
+
+  void find_stall() {
+    const auto is_past = [](const Problem& one) { return one.is("restarts") || one.is("reverted"); };
+    if (job_.status == model::JobStatus::dead || waits_in_line_ || !std::ranges::all_of(out_.problems, is_past)) return;
+    const Unfinished left{is_short_of_instances(),
+                          deployment_ != nullptr && deployment_->active() ? deployment_ : nullptr, is_drained_};
+    if (auto problem = stall_problem(call_, job_, left)) out_.problems.push_back(std::move(*problem));
   }
 
   void find_failed_evaluation() {
@@ -145,7 +179,7 @@ class Diagnosis {
                               : nullptr;
       if (failed != nullptr)
         return out_.problems.push_back(job_problem(
-            job_, "scheduling-failed", "Scheduling failed",
+            job_, "scheduling-failed",
             fmt::format("Evaluation {:.8} failed, and will be repeated: {}.", failed->id, failed->status_description),
             retry.create_time));
     }
@@ -179,7 +213,7 @@ class Diagnosis {
       if (timeout) add_problem(out_.problems, std::move(*timeout));
     } else if (auto failure = judge_.failure(alloc, serving)) {
       ++out_.failing;
-      const bool is_away = failure->kind == "node-unreachable";
+      const bool is_away = failure->is("node-unreachable");
       if (is_away) note_lost(alloc);
       if (is_away || alloc.client_terminal()) ++group.awaiting_replacement;
       add_problem(out_.problems, std::move(*failure));
@@ -212,6 +246,8 @@ class Diagnosis {
       if (auto problem = unplaced_problem(call_, cluster_, job_, group, shortage)) {
         if (auto kept = unless_line_moves(call_, cluster_, job_, std::move(*problem)))
           out_.problems.push_back(std::move(*kept));
+        else
+          waits_in_line_ = true;
       } else if (own.lost != nullptr && (runs_nowhere || unplaced > queued)) {
         out_.problems.push_back(judge_.unreachable(*own.lost));
         out_.problems.back().own_count = unplaced;
@@ -222,14 +258,14 @@ class Diagnosis {
   // An unhealthy allocation follows from another failure in its group, and a failed deployment from any failure.
   void link_consequences() {
     const auto depth = [](const Problem& one) {
-      if (one.kind == "deployment-failed") return 2;
-      return one.kind == "unhealthy" ? 1 : one.is_critical ? 0 : 3;
+      if (one.is("deployment-failed")) return 2;
+      return one.is("unhealthy") ? 1 : one.is_critical ? 0 : 3;
     };
     std::vector<Problem>& problems = out_.problems;
     // A slow start is more than a warning once the deployment has given up on it.
-    if (std::ranges::count(problems, "deployment-failed", &Problem::kind) > 0)
+    if (has("deployment-failed"))
       for (Problem& one : problems)
-        if (one.kind == "prestart-waiting" || one.kind == "slow-start") one.is_critical = true;
+        if (one.is("prestart-waiting") || one.is("slow-start")) one.is_critical = true;
     std::ranges::stable_sort(problems, {}, depth);
     for (auto one = problems.begin(); one != problems.end() && depth(*one) < 3; ++one) {
       if (depth(*one) == 0) continue;
@@ -257,7 +293,7 @@ class Diagnosis {
         std::ranges::any_of(out_.problems, is_revert))
       return "degraded";
     if (deployment_ != nullptr && deployment_->active()) return "deploying";
-    if (std::ranges::count(out_.problems, "service-unregistered", &Problem::kind) > 0) return "degraded";
+    if (has("service-unregistered")) return "degraded";
     if (job_.status == model::JobStatus::dead) return job_.is_service() ? "stopped" : "complete";
     return is_short_of_instances() ? "starting" : "healthy";
   }
@@ -276,6 +312,8 @@ class Diagnosis {
   const model::Deployment* deployment_;
   AllocJudge judge_;
   std::map<std::string_view, GroupCounts> groups_;
+  bool is_drained_ = false;
+  bool waits_in_line_ = false;
   JobHealth out_;
 };
 
@@ -379,9 +417,8 @@ JobHealth judge_job(const Call& call, const model::Job& job, ClusterFacts& clust
   if (const auto gate = state::gate_of(call.state(), job)) take_gate(call, cluster, job, *gate, out);
   if (!state::is_held(call.state(), job)) return out;
   out.label = out.health = "held";
-  out.problems.push_back(job_problem(job, "held", "Job is held",
-                                     "No allocations or child jobs start until the job is released.", job.submit_time));
-  out.problems.back().is_critical = false;
+  out.problems.push_back(
+      job_problem(job, "held", "No allocations or child jobs start until the job is released.", job.submit_time));
   return out;
 }
 

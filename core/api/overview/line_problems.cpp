@@ -19,6 +19,8 @@ using model::GateStage;
 
 /// A wait that makes no progress for this long is taken to hang.
 constexpr Duration max_standstill = 1h;
+/// A wait with a timeout is no problem for this long, even if the other job has not been submitted.
+constexpr Duration time_to_submit = 45s;
 
 WallTime last_placement(const Call& call, const model::Job& job) {
   WallTime latest;
@@ -30,7 +32,7 @@ WallTime last_placement(const Call& call, const model::Job& job) {
 }
 
 Problem failed_wait(const Call& call, const model::Job& job, const model::JobGate& gate) {
-  Problem out = job_problem(job, "dependency-failed", "Dependency failed",
+  Problem out = job_problem(job, "dependency-failed",
                             server::gate_status(call.state(), gate, call.now.wall).description +
                                 (job.parent_id.empty() ? ". Submit the job again to retry." : "."),
                             gate.stage_since.unix_ns);
@@ -39,19 +41,20 @@ Problem failed_wait(const Call& call, const model::Job& job, const model::JobGat
 }
 
 // The other job's file may be the next to arrive, so this begins as a warning.
-std::optional<Problem> endless_wait(const Call& call, const model::Job& job, const model::JobGate& gate) {
+std::optional<Problem> wait_for_absent_job(const Call& call, const model::Job& job, const model::JobGate& gate) {
   const model::Job& waiting = gate.update != nullptr ? *gate.update : job;
-  if (server::dependency_deadline(gate, waiting)) return std::nullopt;
+  const auto deadline = server::dependency_deadline(gate, waiting);
+  if (deadline && call.now.wall < gate.since + time_to_submit) return std::nullopt;
   for (const model::JobDependency& one : server::dependencies_of(waiting)) {
     if (!spend_on_row(call.budget)) break;
     const auto found = server::dependency_state(call.state(), {waiting, one}, call.view.job_limits().time_zones.get());
     if (!found.is_absent) continue;
-    Problem out = job_problem(job, "dependency-missing", "Dependency is missing",
-                              fmt::format("The {} waits without a timeout for job \"{}\", which {}.",
-                                          gate.update != nullptr ? "update" : "job", one.name, found.description),
-                              gate.since.unix_ns);
+    Problem out =
+        job_problem(job, "dependency-missing",
+                    fmt::format("The {} waits {}for job \"{}\", which {}.", gate.update != nullptr ? "update" : "job",
+                                deadline ? "" : "without a timeout ", one.name, found.description),
+                    gate.since.unix_ns);
     out.is_critical = gate.blocks() && gate.since + max_standstill <= call.now.wall;
-    out.facts.advice = "Submit the other job, or correct the dependency block.";
     return out;
   }
   return std::nullopt;
@@ -63,7 +66,7 @@ std::optional<Problem> passed_over(ClusterFacts& cluster, const model::Job& job,
   const auto misfit = cluster.misfit_of(job, scheduler::Outlook::any_empty_node);
   if (!misfit) return std::nullopt;
   const model::TaskGroup& group = *misfit->group;
-  Problem out = job_problem(job, "unplaced", "Cannot be placed",
+  Problem out = job_problem(job, "unplaced",
                             fmt::format("Group \"{}\" fits no node, so other children get its slot: {}.", group.name,
                                         placement_cause(job, group, misfit->metric)),
                             job.submit_time);
@@ -77,7 +80,7 @@ std::optional<Problem> passed_over(ClusterFacts& cluster, const model::Job& job,
 
 std::optional<Problem> gate_problem(const Call& call, ClusterFacts& cluster, const model::Job& job,
                                     const model::JobGate& gate) {
-  if (gate.stage == GateStage::dependency) return endless_wait(call, job, gate);
+  if (gate.stage == GateStage::dependency) return wait_for_absent_job(call, job, gate);
   if (gate.stage == GateStage::limit) return passed_over(cluster, job, gate);
   if (gate.stage == GateStage::failed && !gate.skipped) return failed_wait(call, job, gate);
   return std::nullopt;
@@ -115,10 +118,7 @@ void ChildLine::add(const model::Job& child) {
 
 std::optional<Problem> ChildLine::problem() const {
   auto out = skipped_launches();
-  if (!out) out = standstill();
-  if (out) out->is_critical = false;
-  if (out && front_ != nullptr) out->facts.advice = hanging_run_advice;
-  return out;
+  return out ? out : standstill();
 }
 
 std::optional<Problem> ChildLine::skipped_launches() const {
@@ -127,7 +127,8 @@ std::optional<Problem> ChildLine::skipped_launches() const {
   const auto due = launch_due_after(call_, parent_, *newest_);
   if (!due) return std::nullopt;
   const std::string behind = front_ != nullptr ? fmt::format(" behind the run \"{}\"", front_->id) : "";
-  return job_problem(front_ != nullptr ? *front_ : parent_, "run-overdue", "Launches are skipped",
+  return job_problem(front_ != nullptr ? *front_ : parent_,
+                     front_ != nullptr ? model::ProblemKind("run-overdue") : model::ProblemKind("run-overdue/no-run"),
                      fmt::format("Too many launches wait{}, so every launch from {} on has been skipped.", behind,
                                  describe::wall_time_text(*due)),
                      due->unix_ns);
@@ -141,7 +142,7 @@ std::optional<Problem> ChildLine::standstill() const {
                        2 * (WallTime{history->last_success->end_time} - WallTime{history->last_success->launch_time}));
   const WallTime since = std::max(first_wait_, last_start_);
   if (call_.now.wall < since + allowed) return std::nullopt;
-  return job_problem(*front_, "line-stalled", "Children wait",
+  return job_problem(*front_, "line-stalled",
                      fmt::format("The run \"{}\" has not ended, and no child has got a slot since {} ({} waiting).",
                                  front_->id, describe::wall_time_text(since), waiting_),
                      since.unix_ns);

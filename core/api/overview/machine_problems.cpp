@@ -7,7 +7,6 @@
 #include <fmt/core.h>
 
 #include "core/api/overview/member_problems.hpp"
-#include "core/api/overview/warning_problems.hpp"
 #include "core/base/text.hpp"
 #include "core/describe/text.hpp"
 #include "core/model/device_use.hpp"
@@ -17,10 +16,6 @@
 
 namespace core::api {
 namespace {
-
-constexpr const char* disk_advice =
-    "Check the free space and the health of the disk with its data directory, and its limit of open files. It recovers "
-    "by itself once it can write.";
 
 namespace warning = model::machine_warning;
 
@@ -37,22 +32,22 @@ std::string warning_of(const model::Node& node, const char* key) {
 
 Problem expiry_problem(const std::string& machine, bool is_ca, WallTime end, WallTime now) {
   const bool is_over = end <= now;
-  const std::string when = fmt::format("{} at {}", is_over ? "expired" : "expires", describe::wall_time_text(end));
-  Problem out{.is_critical = end - now < urgent_expiry, .time = is_over ? end.unix_ns : 0};
-  if (is_ca) {
-    out.kind = is_over ? "ca-expired" : "ca-expiring";
-    out.title = is_over ? "CA has expired" : "CA expires soon";
-    out.cause = fmt::format("The CA certificate {}. No certificate that it has signed is accepted after that.", when);
-    out.facts.advice = "Create a new CA, add it to every agent's ca_file, and then replace the certificates.";
-    out.root_key = "ca\n" + when;
-  } else {
-    out.kind = is_over ? "certificate-expired" : "certificate-expiring";
-    out.title = is_over ? "Certificate has expired" : "Certificate expires soon";
-    out.cause = fmt::format("The TLS certificate of \"{}\" {}. New connections fail after that.", machine, when);
-    out.facts.advice = "Replace the certificate, and reload the agent.";
-    out.root_key = fmt::format("{}\n{}", warning::certificate_ends, machine);
-  }
+  constexpr model::ProblemKind kinds[2][2] = {{"certificate-expiring", "certificate-expired"},
+                                              {"ca-expiring", "ca-expired"}};
+  const std::string when = describe::wall_time_text(end);
+  Problem out = machine_problem(kinds[is_ca][is_over], machine, when,
+                                is_ca ? fmt::format("ca\n{} at {}", is_over ? "expired" : "expires", when)
+                                      : fmt::format("{}\n{}", warning::certificate_ends, machine));
+  out.is_critical = end - now < urgent_expiry;
+  out.time = is_over ? end.unix_ns : 0;
   return out;
+}
+
+Problem of_node(const model::Node& node, Problem problem, WallTime time) {
+  problem.time = time.is_set() ? time.unix_ns : 0;
+  problem.node_id = node.id;
+  problem.node_name = node.name;
+  return problem;
 }
 
 // Returns nullopt for a key of a later release.
@@ -65,22 +60,16 @@ std::optional<Problem> reported_problem(const Call& call, const std::string& mac
           "Its renewal has failed. Check that machine's clock, and its log for errors about the certificate.";
     return out;
   }
-  for (const WarningKind& kind : warning_kinds())
-    if (key == kind.key) return warning_problem(machine, kind, value);
+  for (const model::ProblemKindRow& row : model::problem_kinds::rows)
+    if (!key.empty() && key == row.warning)
+      return machine_problem(model::ProblemKind(row), machine, value, fmt::format("{}\n{}", key, machine));
   return std::nullopt;
 }
 
 void add_plugin_problems(const model::Node& node, std::vector<Problem>& out) {
   const auto add = [&](std::string_view what, const std::string& name, const std::string& why, WallTime time) {
     const std::string cause = fmt::format("{} \"{}\" is unhealthy{}{}", what, name, why.empty() ? "." : ": ", why);
-    out.push_back({.kind = "plugin-unhealthy",
-                   .title = "Plugin is unhealthy",
-                   .is_critical = false,
-                   .cause = cause,
-                   .time = time.is_set() ? time.unix_ns : 0,
-                   .node_id = node.id,
-                   .node_name = node.name,
-                   .root_key = "plugin\n" + cause});
+    out.push_back(of_node(node, machine_problem("plugin-unhealthy", node.name, cause, "plugin\n" + cause), time));
   };
   for (const auto& [name, driver] : node.drivers) {
     if (!driver.detected || driver.healthy) continue;
@@ -100,27 +89,16 @@ void add_plugin_problems(const model::Node& node, std::vector<Problem>& out) {
 // The server of a stopped agent is missed all the same, but its disk and its network are not to blame.
 void explain_by_stop(const std::string& name, std::vector<Problem>& problems) {
   for (Problem& one : problems) {
-    if (one.server != name || !one.root_key.starts_with("server\n")) continue;
-    one.kind = "server-failed";
-    one.title = "Server is stopped";
-    one.is_critical = false;
-    one.cause = fmt::format("Server \"{}\" is stopped, so the region survives one failure less.", name);
-    one.facts.advice = "Start its agent before you stop another server.";
+    if (one.server != name || (!one.is("server-failed") && !one.is("server-impaired"))) continue;
+    one = machine_problem("server-failed/stopped", name, "", one.root_key);
+    one.server = name;
   }
 }
 
 Problem stopped_agent_problem(const model::Node& node, const model::AnnouncedStop& stop) {
-  Problem out{
-      .kind = "agent-stopped",
-      .title = "Agent is stopped",
-      .is_critical = false,
-      .cause = fmt::format("The agent of node \"{}\" is stopped. Its tasks are not watched, and are replaced {} "
-                           "after the stop. The node takes no new work.",
-                           node.name, describe::duration_text(stop.grace)),
-      .node_id = node.id,
-      .node_name = node.name,
-      .root_key = "impaired\n" + node.id};
-  out.time = stop.time.unix_ns;
+  Problem out = of_node(
+      node, machine_problem("agent-stopped", node.name, describe::duration_text(stop.grace), "impaired\n" + node.id),
+      stop.time);
   out.facts.advice = fmt::format(
       "Start the agent. If its machine is gone, run `nomad operator api -X PUT /v1/node/{}/purge`.", node.id);
   return out;
@@ -131,36 +109,20 @@ Problem stopped_agent_problem(const model::Node& node, const model::AnnouncedSto
 Problem impaired_node_problem(const model::Node& node) {
   if (const auto stop = model::announced_stop(node); stop && stop->grace > Duration{})
     return stopped_agent_problem(node, *stop);
-  Problem out{.kind = "node-impaired",
-              .title = "Node is impaired",
-              .cause = fmt::format("Node \"{}\" takes no new work: {}.", node.name, node.impairment),
-              .node_id = node.id,
-              .node_name = node.name,
-              .root_key = "impaired\n" + node.id};
+  WallTime since;
   for (const model::NodeEvent& event : node.events)
-    if (event.subsystem == "Storage") out.time = event.timestamp.unix_ns;
-  out.facts.advice = disk_advice;
-  return out;
+    if (event.subsystem == "Storage") since = event.timestamp;
+  return of_node(node, machine_problem("node-impaired", node.name, node.impairment, "impaired\n" + node.id), since);
 }
 
 Problem server_problem(const TroubledServer& server) {
-  const bool has_failed = server.impairment.empty();
-  Problem out{.kind = has_failed ? "server-failed" : "server-impaired",
-              .title = has_failed ? "Server has failed" : "Server is impaired",
-              .is_critical = !has_failed,
-              .cause = has_failed ? fmt::format("Server \"{}\" does not answer the other servers.", server.name)
-                                  : fmt::format("Server \"{}\" does not keep up: {}.", server.name, server.impairment),
-              .root_key = "server\n" + server.name};
+  const std::string key = "server\n" + server.name;
+  if (!server.impairment.empty()) return machine_problem("server-impaired", server.name, server.impairment, key);
   // A peer that gossip does not know is named by its address, and `force-leave` cannot find it.
   const std::string removal = Address::parse(server.name)
                                   ? fmt::format("`nomad operator raft remove-peer -peer-address={}`", server.name)
                                   : "`nomad server force-leave` with its name";
-  out.facts.advice =
-      has_failed
-          ? fmt::format("Check its agent and its network. If it is gone for good, add another server, or run {}.",
-                        removal)
-          : "Check its agent, its disk, its limit of open files and its network. It catches up once they work.";
-  return out;
+  return machine_problem("server-failed", server.name, removal, key);
 }
 
 std::vector<Problem> machine_problems(const Call& call) {
@@ -183,12 +145,7 @@ std::vector<Problem> machine_problems(const Call& call) {
     }
   }
   if (call.state().scheduler_config().pause_eval_broker)
-    out.push_back({.kind = "scheduling-paused",
-                   .title = "Scheduling is paused",
-                   .is_critical = false,
-                   .cause = "The evaluation broker is paused, so nothing is placed or replaced.",
-                   .facts = {.advice = "Run `nomad operator scheduler set-config -pause-eval-broker=false`."},
-                   .root_key = "broker"});
+    out.push_back(machine_problem("scheduling-paused", "", "", "broker"));
   call.state().nodes("", [&](const state::Ref<model::Node>& node) {
     if (node->status != model::NodeStatus::ready) return spend_on_row(call.budget);
     if (!node->impairment.empty()) {
@@ -217,6 +174,14 @@ std::vector<Problem> machine_problems(const Call& call) {
     if (node->ready()) add_plugin_problems(*node, out);
     return spend_on_row(call.budget);
   });
+  for (const std::string& id : call.view.unheard_nodes()) {
+    const auto node = call.state().node(id);
+    if (node == nullptr || !node->ready())
+      continue;  // an impaired one has its problem, and an ineligible one needs none
+    Problem& silent = out.emplace_back(machine_problem("node-silent", node->name, "", "silent\n" + id));
+    silent.node_id = id;
+    silent.node_name = node->name;
+  }
   add_member_problems(call, out);
   return out;
 }

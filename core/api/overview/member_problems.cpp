@@ -14,34 +14,13 @@ namespace {
 
 constexpr Duration time_to_start_after_join = 1min;
 
-Problem member_problem(const model::ClusterMember& member, std::string_view kind, std::string_view title,
-                       std::string_view cause, std::string_view advice) {
-  return {.kind = kind,
-          .title = title,
-          .is_critical = false,
-          .cause = fmt::format(fmt::runtime(cause), member.name),
-          .node_name = member.server ? "" : member.name,
-          .facts = {.advice = fmt::format(fmt::runtime(advice), member.name)},
-          .root_key = fmt::format("{}\n{}", kind, member.name),
-          .server = member.server ? member.name : ""};
-}
-
 Problem absence_problem(const model::ClusterMember& member) {
-  if (member.leaving)
-    return member_problem(
-        member, "removal-unfinished", "Removal is not finished",
-        R"(Server "{0}" has left Raft, but its key still works, and the gossip key cannot be replaced.)",
-        "Run `nomad cluster leave {0}` again.");
-  if (member.server)
-    return member_problem(member, "server-not-peer", "Server is not a Raft peer",
-                          R"(Machine "{0}" has a server's key, but takes no part in Raft.)",
-                          "Start its agent. If the cluster was restored or recovered without it, run `nomad cluster "
-                          "rejoin` on {0}. If it "
-                          "is gone for good, run `nomad cluster leave {0}`.");
-  return member_problem(member, "member-without-node", "Member has no node",
-                        R"(Machine "{0}" has a key that works, but no node.)",
-                        "Start its agent, which must reach the servers' RPC port (TCP 4647 by default). If the machine "
-                        "is gone, or was reset, run `nomad cluster leave {0}`.");
+  const auto kind = member.leaving  ? model::ProblemKind("removal-unfinished")
+                    : member.server ? model::ProblemKind("server-not-peer")
+                                    : model::ProblemKind("member-without-node");
+  Problem out = machine_problem(kind, member.name, "", fmt::format("{}\n{}", kind->name(), member.name));
+  (member.server ? out.server : out.node_name) = member.name;
+  return out;
 }
 
 // A new generation makes all certificates due at once, which is no failure for those that are still young.
@@ -51,25 +30,12 @@ bool is_renewal_overdue(const model::ClusterMember& member, Duration ttl, WallTi
 }
 
 Problem overdue_renewal_problem(const model::ClusterMember& first, std::int64_t count, Duration ttl, WallTime now) {
-  return {
-      .kind = "renewal-failed",
-      .title = "Certificate renewal has failed",
-      .is_critical = first.expiration_time - now < ttl / 10,
-      .cause = fmt::format("The leader has not renewed {}. That of \"{}\" is valid until {}.",
-                           counted(count, "certificate"), first.name, describe::wall_time_text(first.expiration_time)),
-      .facts = {.advice =
-                    "Check the servers' clocks. If the CA cannot sign, replace it with `nomad cluster ca rotate`."},
-      .root_key = "renewals"};
-}
-
-Problem two_voters_problem() {
-  return {.kind = "two-voters",
-          .title = "Only two servers vote",
-          .is_critical = false,
-          .cause = "The cluster has two voting servers. If either one fails, the other has no quorum.",
-          .facts = {.advice = "Add a third server: run `nomad cluster token create -server` here, and `nomad cluster "
-                              "join -server` there."},
-          .root_key = "voters"};
+  Problem out = machine_problem("renewal-failed/leader", first.name,
+                                fmt::format("{}. That of \"{}\" is valid until {}", counted(count, "certificate"),
+                                            first.name, describe::wall_time_text(first.expiration_time)),
+                                "renewals");
+  out.is_critical = first.expiration_time - now < ttl / 10;
+  return out;
 }
 
 }  // namespace
@@ -119,7 +85,7 @@ void add_member_problems(const Call& call, std::vector<Problem>& problems) {
   });
   if (first_overdue != nullptr)
     problems.push_back(overdue_renewal_problem(*first_overdue, overdue, trusted->certificate_ttl, call.now.wall));
-  if (call.view.has_two_voters()) problems.push_back(two_voters_problem());
+  if (call.view.has_two_voters()) problems.push_back(machine_problem("two-voters", "", "", "voters"));
 }
 
 std::string advice_for_lost_member(const state::State& state, std::string_view name) {

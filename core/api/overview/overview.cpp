@@ -6,6 +6,7 @@
 #include <boost/json/array.hpp>
 #include <ranges>
 
+#include "core/api/acl/hidden.hpp"
 #include "core/api/overview/activity.hpp"
 #include "core/api/overview/job_health.hpp"
 #include "core/api/overview/machine_problems.hpp"
@@ -20,6 +21,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr std::size_t max_problems_shown = 50;
+constexpr model::HistoryTopic overview_topics[] = {model::HistoryTopic::job, model::HistoryTopic::node};
 
 /// Serves a blocking query that wakes when any table changes.
 Outcome read_whole_state(const Call& call, const std::function<Answer(std::uint64_t index)>& make) {
@@ -105,7 +107,8 @@ Answer overview_answer(const Call& call) {
                                         {"Problems", problems_json(problems)},
                                         {"RootCauseCount", causes.size()},
                                         {"RootCauses", causes.json(call)},
-                                        {"Activity", activity.json()}});
+                                        {"Activity", activity.json()},
+                                        {"Hidden", hidden_from(call, overview_topics)}});
 }
 
 json::value job_health_json(const Call& call, const model::Job& job, ClusterFacts& cluster) {
@@ -241,8 +244,7 @@ class JobSelection {
 }  // namespace
 
 Outcome cluster_overview(Call& call) {
-  if (!call.may("read-job", call.namespace_()) && !call.identity.rights->on_nodes().may("read"))
-    return denied_without("read-job or node:read");
+  if (auto refused = refusal_of_topics(call, overview_topics)) return std::move(*refused);
   return read_whole_state(call, [&](std::uint64_t /*index*/) { return overview_answer(call); });
 }
 

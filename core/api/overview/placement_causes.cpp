@@ -11,11 +11,18 @@
 #include "core/api/overview/cluster_facts.hpp"
 #include "core/scheduler/device_requests.hpp"
 #include "core/scheduler/feasibility.hpp"
+#include "core/scheduler/metric_keys.hpp"
 
 namespace core::api {
 namespace {
 
+namespace metric_key = scheduler::metric_key;
+
 constexpr std::size_t max_placement_reasons = 4;
+
+bool is_distinct(std::string_view key) {
+  return key == metric_key::distinct_hosts || metric_key::distinct_property.matches(key);
+}
 
 /// One counter of AllocMetric.
 struct Obstacle {
@@ -95,13 +102,13 @@ Obstacle exhaustion(const model::TaskGroup& group, const std::string& key) {
   if (key == "max allocation exceeded")
     return {"the limit of allocations is reached",
             {.reason = "resources", .advice = "Raise node_max_allocs, or add nodes.", .dimension = "allocations"}};
-  if (key.starts_with("network: reserved port collision"))
-    return {fmt::format("a static port is taken ({})", key.substr(key.rfind(' ') + 1)),
+  if (const auto port = metric_key::static_port.subject_in(key))
+    return {fmt::format("a static port is taken ({})", *port),
             {.reason = "port",
              .advice = group.count > 1 ? "Each instance needs a node on which this port is free. Use a dynamic port, "
                                          "lower the count, or add nodes."
                                        : "Use a dynamic port, or stop the job that has this one."}};
-  if (key.starts_with("network: "))
+  if (key == metric_key::no_dynamic_port || metric_key::no_address.matches(key))
     return {fmt::format("no port is available ({})", key),
             {.reason = "port", .advice = "Check the clients' host networks and their range of dynamic ports."}};
   return {fmt::format("a resource is exhausted ({})", key), {.reason = "resources", .advice = make_room}};
@@ -115,7 +122,7 @@ std::string volume_sources(const model::TaskGroup& group, bool csi) {
 }
 
 std::string constraint_advice(std::string_view constraint) {
-  if (constraint.starts_with("distinct_")) return "Lower the count, or add nodes.";
+  if (is_distinct(constraint)) return "Lower the count, or add nodes.";
   std::string advice = "Compare the constraint with the attributes and metadata of the nodes.";
   if (constraint.contains("${attr.platform.") || constraint.contains("${attr.unique.platform."))
     advice += " A node has cloud attributes only if client.cloud is set.";
@@ -124,21 +131,25 @@ std::string constraint_advice(std::string_view constraint) {
 }
 
 Obstacle exclusion(const model::TaskGroup& group, const std::string& key) {
-  if (key == "missing drivers") {
+  if (key == metric_key::missing_drivers) {
     std::set<std::string_view> drivers;
     for (const model::Task& task : group.tasks) drivers.insert(task.driver);
     const std::string names = fmt::format("{}", fmt::join(drivers, ", "));
-    const char* const advice = names.contains("nomad-driver-")
-                                   ? "Use the driver's name that nomad node status shows, not its plugin's file name."
-                                   : "Install and enable the driver on the clients.";
+    const char* const advice =
+        names.contains("nomad-driver-")
+            ? "Use the driver's name that nomad node status shows, not its plugin's file name."
+        : drivers.contains("raw_exec")
+            ? R"(raw_exec is off unless the client has plugin "raw_exec" { config { enabled = true } }.)"
+            : "Look at the drivers with nomad node status -verbose. A driver must be enabled, and "
+              "its container engine must be installed and running.";
     return {fmt::format("a driver ({}) is missing or unhealthy", names),
             {.reason = "driver", .advice = advice, .driver = names}};
   }
-  if (key == "missing compatible host volumes") {
+  if (key == metric_key::missing_host_volumes) {
     const std::string names = volume_sources(group, false);
     return {fmt::format("a host volume ({}) is not available", names), {.reason = "volume", .volume = names}};
   }
-  if (key.starts_with("CSI ") || key.starts_with("missing CSI "))
+  if (metric_key::is_about_csi(key))
     return {fmt::format("a CSI volume is not available ({})", key),
             {.reason = "volume",
              .advice = "Check the volume's claims and the health of its plugin.",
@@ -148,7 +159,7 @@ Obstacle exclusion(const model::TaskGroup& group, const std::string& key) {
             {.reason = "device",
              .advice = "Compare the device blocks with the devices of the nodes, and check the device plugins.",
              .needed = scheduler::devices_requested(group)}};
-  if (key == "missing network" || key.starts_with("missing host network "))
+  if (key == metric_key::missing_network || metric_key::missing_host_network.matches(key))
     return {fmt::format("the network is not available ({})", key),
             {.reason = "network", .advice = "Check the group's network mode and the clients' host networks."}};
   return {fmt::format("the constraint \"{}\" is not met", key),
@@ -167,7 +178,7 @@ std::vector<Obstacle> obstacles_of(const model::TaskGroup& group, const model::A
                       : reason == "constraint"                                                      ? 0
                       : reason == "driver"                                                          ? 1
                                                                                                     : 2;
-    return std::pair(one.facts.constraint.starts_with("distinct_") ? 2 : stage, one.nodes);
+    return std::pair(is_distinct(one.facts.constraint) ? 2 : stage, one.nodes);
   });
   return out;
 }
@@ -199,6 +210,23 @@ void add_room(const model::TaskGroup& group, const ClusterFacts::Room& room, Cau
   }
 }
 
+/// Names a node that would meet the job's constraints, and has one of the group's drivers in an unhealthy state.
+std::optional<std::string> unhealthy_driver_advice(const model::Job& job, const model::TaskGroup& group,
+                                                   ClusterFacts& cluster) {
+  const auto nodes = cluster.may_read_nodes() ? cluster.ready_nodes_for(job) : std::nullopt;
+  if (!nodes) return std::nullopt;
+  const scheduler::JobRules job_rules(job);
+  for (const auto& [node, free] : *nodes)
+    for (const model::Task& task : group.tasks) {
+      const auto driver = node->drivers.find(task.driver);
+      if (driver != node->drivers.end() && driver->second.detected && !driver->second.healthy &&
+          job_rules.refuses(*node).empty())
+        return fmt::format(R"(Repair the driver "{}" on node "{}", where it is installed but unhealthy: {})",
+                           task.driver, node->name, driver->second.health_description);
+    }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::string placement_cause(const model::Job& job, const model::TaskGroup& group, const model::AllocMetric& metric) {
@@ -225,6 +253,7 @@ CauseFacts placement_facts(const model::Job& job, const model::TaskGroup& group,
                          {.reason = "no-nodes", .advice = "Check the job's datacenters and node pool, or add nodes."}});
   CauseFacts facts = std::move(obstacles.front().facts);
   facts.node_pool = job.node_pool;
+  if (facts.reason == "driver") facts.advice = unhealthy_driver_advice(job, group, cluster).value_or(facts.advice);
   const Dimension* const dimension = find_dimension(facts.dimension);
   const std::string what =
       dimension != nullptr ? fmt::format("there is not enough free {}", dimension->noun) : obstacles.front().text;
@@ -232,7 +261,7 @@ CauseFacts placement_facts(const model::Job& job, const model::TaskGroup& group,
                           ? fmt::format("Allocations cannot be placed: {}.", what)
                           : fmt::format("Allocations cannot be placed in node pool \"{}\": {}.", job.node_pool, what);
   // A distinct_hosts or distinct_property constraint is about the job's own allocations.
-  if (!facts.constraint.starts_with("distinct_")) facts.shared_key = "placement\n" + facts.shared_text;
+  if (!is_distinct(facts.constraint)) facts.shared_key = "placement\n" + facts.shared_text;
   if (dimension != nullptr)
     if (const auto room = cluster.room_for(job)) add_room(group, *room, facts);
   return facts;

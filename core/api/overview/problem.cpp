@@ -63,6 +63,28 @@ boost::json::value problem_json(const Problem& problem) {
   return out;
 }
 
+Problem machine_problem(model::ProblemKind kind, std::string_view machine, std::string_view fact,
+                        std::string root_key) {
+  return {.kind = kind->name(),
+          .title = kind->title,
+          .is_critical = kind->is_critical(),
+          .cause = fmt::format(fmt::runtime(kind->cause), machine, fact),
+          .facts = {.advice = fmt::format(fmt::runtime(kind->advice), machine, fact)},
+          .root_key = std::move(root_key)};
+}
+
+Problem job_problem(const model::Job& job, model::ProblemKind kind, std::string cause, std::int64_t time) {
+  Problem out = job_problem(job, kind->name(), kind->title, std::move(cause), time);
+  out.is_critical = kind->is_critical();
+  out.facts.advice = fmt::format(fmt::runtime(kind->advice), job.id);
+  return out;
+}
+
+TaskCause cause_of(model::ProblemKind kind, std::string task, std::string text, std::int64_t time, CauseFacts facts) {
+  if (facts.advice.empty()) facts.advice = kind->advice;
+  return {kind->name(), kind->title, std::move(task), std::move(text), time, std::move(facts), kind};
+}
+
 Problem job_problem(const model::Job& job, std::string_view kind, std::string_view title, std::string cause,
                     std::int64_t time) {
   return {.kind = kind,
@@ -82,6 +104,7 @@ Problem alloc_problem(const model::Allocation& alloc, TaskCause cause) {
       cause.facts.shared_key.empty() ? own_root_key(*alloc.job, alloc.task_group, what) : cause.facts.shared_key;
   return {.kind = cause.kind,
           .title = cause.title,
+          .is_critical = !cause.row || (*cause.row)->is_critical(),
           .cause = std::move(cause.text),
           .time = cause.time,
           .namespace_ = alloc.namespace_,
@@ -100,7 +123,7 @@ void add_problem(std::vector<Problem>& problems, Problem problem) {
   // Errors that name their allocation are all different. They must not give one problem each.
   const auto same = std::ranges::find_if(problems, [&](const Problem& other) {
     const bool is_same_step =
-        problem.kind == "start-failure" && other.task == problem.task && other.facts.reason == problem.facts.reason;
+        problem.is("start-failure") && other.task == problem.task && other.facts.reason == problem.facts.reason;
     return other.kind == problem.kind && other.group == problem.group &&
            (other.root_key == problem.root_key || is_same_step);
   });

@@ -34,12 +34,18 @@ struct Problem {
   std::int64_t own_count = 0;
   std::int64_t runs = 0;  // for a periodic or parameterized job, the number of children that have the problem
   std::string server{};   // the name of the server that has the problem, without its region
+
+  bool is(model::ProblemKind other) const { return kind == other->name(); }
 };
 
 boost::json::value problem_json(const Problem& problem);
 /// The ID that the API shows for a root key.
 std::string cause_id(const std::string& root_key);
 
+/// Words the kind's row with a machine's name and one more fact.
+Problem machine_problem(model::ProblemKind kind, std::string_view machine, std::string_view fact, std::string root_key);
+Problem job_problem(const model::Job& job, model::ProblemKind kind, std::string cause, std::int64_t time);
+/// For a kind that is not in the table.
 Problem job_problem(const model::Job& job, std::string_view kind, std::string_view title, std::string cause,
                     std::int64_t time);
 Problem alloc_problem(const model::Allocation& alloc, TaskCause cause);

@@ -8,8 +8,6 @@
 #include <utility>
 #include <vector>
 
-#include <boost/json/object.hpp>
-
 #include "core/api/api.hpp"
 #include "core/model/announced_problem.hpp"
 
@@ -30,7 +28,5 @@ struct ProblemScan {
 
 /// Returns the work that fills `result` from a copy of the view, with all rights.
 std::shared_ptr<world::Work> scan_for_problems(const View& view, Now now, std::shared_ptr<ProblemScan> result);
-
-boost::json::object announcement_json(const model::AnnouncedProblem& problem);
 
 }  // namespace core::api

@@ -64,15 +64,13 @@ void describe_outage(const Outage& outage, std::size_t max_nodes, boost::json::o
 Problem node_problem(const model::Node& node) {
   const bool is_down = node.status == model::NodeStatus::down;
   const std::string expiry = expiry_before_outage(node);
-  return {
-      .kind = is_down ? "node-down" : "node-disconnected",
-      .title = is_down ? "Node is down" : "Node is disconnected",
-      .is_critical = is_down,
-      .cause = fmt::format("Node \"{}\" stopped sending heartbeats. {}", node.name,
-                           expiry.empty() ? "Check its agent, and the network between it and the servers." : expiry),
-      .time = node.status_updated_at * 1'000'000'000,
-      .node_id = node.id,
-      .node_name = node.name};
+  Problem out =
+      machine_problem(is_down ? model::ProblemKind("node-down") : model::ProblemKind("node-disconnected"), node.name,
+                      expiry.empty() ? "Check its agent, and the network between it and the servers." : expiry, "");
+  out.time = node.status_updated_at * 1'000'000'000;
+  out.node_id = node.id;
+  out.node_name = node.name;
+  return out;
 }
 
 Problem node_problem(const state::State& state, const model::Node& node) {

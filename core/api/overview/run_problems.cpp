@@ -22,13 +22,10 @@ std::optional<Problem> timeout_problem(const model::Allocation& alloc) {
     return std::nullopt;
   const auto main = std::ranges::find_if(group->tasks, [](const model::Task& task) { return !task.lifecycle; });
   return alloc_problem(
-      alloc, {"run-timed-out",
-              "Run timed out",
-              "",
-              fmt::format("Group \"{}\" was stopped before it finished, at its max_run_duration of {}.", group->name,
-                          describe::duration_text(*group->max_run_duration)),
-              alloc.modify_time,
-              {.log_task = main != group->tasks.end() ? main->name : ""}});
+      alloc, cause_of("run-timed-out", "",
+                      fmt::format("Group \"{}\" was stopped before it finished, at its max_run_duration of {}.",
+                                  group->name, describe::duration_text(*group->max_run_duration)),
+                      alloc.modify_time, {.log_task = main != group->tasks.end() ? main->name : ""}));
 }
 
 // Only a drain stops an allocation without an author.
@@ -47,17 +44,11 @@ std::optional<Problem> cut_off_problem(const model::Job& job, const model::Alloc
       model::attempt_result(alloc) != model::RunResult::failed)
     return std::nullopt;
   return alloc_problem(
-      alloc, {"run-cut-off",
-              "Run was cut off",
-              "",
-              fmt::format("The drain of node \"{}\" stopped group \"{}\" before it finished, and it is not repeated.",
-                          alloc.node_name, alloc.task_group),
-              alloc.modify_time,
-              {.advice = retry_advice(job)}});
-}
-
-std::string retry_advice(const model::Job& job) {
-  return fmt::format("To run it again, use \"nomad job retry {}\".", job.id);
+      alloc,
+      cause_of("run-cut-off", "",
+               fmt::format("The drain of node \"{}\" stopped group \"{}\" before it finished, and it is not repeated.",
+                           alloc.node_name, alloc.task_group),
+               alloc.modify_time, {.advice = fmt::format(model::problem_kinds::retry_advice, job.id)}));
 }
 
 // The schedule shows the skip even in a cluster that records no runs yet.
@@ -72,14 +63,11 @@ std::optional<Problem> overdue_run(const Call& call, const model::Job& parent, c
   if (!parent.is_periodic() || !parent.periodic->prohibit_overlap) return std::nullopt;
   const auto due = launch_due_after(call, parent, child);
   if (!due) return std::nullopt;
-  Problem out =
-      job_problem(child, "run-overdue", "Launches are skipped",
-                  fmt::format("The run \"{}\" has not ended, so prohibit_overlap has skipped every launch from {} on.",
-                              child.id, describe::wall_time_text(*due)),
-                  due->unix_ns);
-  out.is_critical = false;
-  out.facts.advice = hanging_run_advice;
-  return out;
+  return job_problem(
+      child, "run-overdue",
+      fmt::format("The run \"{}\" has not ended, so prohibit_overlap has skipped every launch from {} on.", child.id,
+                  describe::wall_time_text(*due)),
+      due->unix_ns);
 }
 
 const model::JobRun* last_recorded_run(const Call& call, const model::Job& parent) {
@@ -90,7 +78,7 @@ const model::JobRun* last_recorded_run(const Call& call, const model::Job& paren
 }
 
 Problem failed_run_problem(const model::Job& parent, const model::JobRun& run) {
-  return job_problem(parent, "run-failed", "Last run failed",
+  return job_problem(parent, "run-failed",
                      fmt::format("{}. The run \"{}\" has been deleted since.", run.cause, run.job_id), run.end_time);
 }
 

@@ -17,11 +17,8 @@ std::optional<Problem> timeout_problem(const model::Allocation& alloc);
 bool may_be_cut_off(const Call& call, const model::Job& job);
 /// For a stopped allocation: returns a problem if a drain ended it before its work was done.
 std::optional<Problem> cut_off_problem(const model::Job& job, const model::Allocation& alloc);
-std::string retry_advice(const model::Job& job);
 /// Returns the first launch of a periodic job that was due after this child's, if that time has passed.
 std::optional<WallTime> launch_due_after(const Call& call, const model::Job& parent, const model::Job& child);
-inline constexpr const char* hanging_run_advice =
-    "If the run hangs, stop it. A group's max_run_duration ends such runs automatically.";
 /// For a child that has not ended: returns a warning if its periodic parent has skipped a launch for it.
 std::optional<Problem> overdue_run(const Call& call, const model::Job& parent, const model::Job& child);
 /// Returns the finished run that was launched last, or null if none is recorded.

@@ -54,9 +54,11 @@ std::string detail_of(const model::TaskEvent& event, const char* key) {
   return found != event.details.end() ? found->second : "";
 }
 
-std::string task_subject(const TaskView& task) {
-  return fmt::format("{} \"{}\"", task.has_hook("prestart") ? "Prestart task" : "Task", *task.name);
+std::string task_subject(const model::Task* spec, std::string_view name) {
+  const bool is_prestart = spec != nullptr && spec->lifecycle && spec->lifecycle->hook == "prestart";
+  return fmt::format("{} \"{}\"", is_prestart ? "Prestart task" : "Task", name);
 }
+std::string task_subject(const TaskView& task) { return task_subject(task.spec, *task.name); }
 
 /// What ended a run of a task.
 struct Ending {
@@ -90,6 +92,10 @@ std::string describe_exit(const model::TaskEvent& exit, const model::TaskEvent* 
     if (facts.check.empty()) return fmt::format("was stopped by a failing check ({})", restart->restart_reason);
     return fmt::format("was stopped by the failing check \"{}\"", facts.check);
   }
+  if (exit.details.contains(model::event_detail::interrupted)) {
+    facts.reason = "interrupted";
+    return "was stopped by a shutdown of its machine or container engine";
+  }
   facts.exit_code = exit.exit_code;
   if (detail_of(exit, "oom_killed") == "true") {
     facts.reason = "out-of-memory";
@@ -105,21 +111,20 @@ std::optional<TaskCause> exit_cause(const TaskView& task, std::size_t exit_at) {
   const Ending ending = ending_at(task, exit_at);
   if (!ending.is_failure) return std::nullopt;
   const model::TaskEvent& exit = task.events()[exit_at];
-  TaskCause out{"task-failed", "Task failed", *task.name, "", exit.time};
-  if (ending.trigger != nullptr && ending.trigger->fails_task) {
-    out.facts.reason = "killed";
-    out.text = fmt::format("{} was stopped: {}", task_subject(task), ending.trigger->display_message);
-    return out;
-  }
-  out.text = fmt::format("{} {}", task_subject(task), describe_exit(exit, ending.trigger, out.facts));
-  if (task.state->restarts > 0) {
-    out.kind = "crash-loop";
-    out.title = "Crash loop";
-    out.text += " and was restarted " + counted(static_cast<std::int64_t>(task.state->restarts), "time");
-  }
-  out.text += '.';
+  if (ending.trigger != nullptr && ending.trigger->fails_task)
+    return cause_of("task-failed", *task.name,
+                    fmt::format("{} was stopped: {}", task_subject(task), ending.trigger->display_message), exit.time,
+                    {.reason = "killed"});
+  CauseFacts facts;
+  const std::string what = describe_exit(exit, ending.trigger, facts);
+  const auto restarts = static_cast<std::int64_t>(task.state->restarts);
+  constexpr model::ProblemKind kinds[2][2] = {{"task-failed", "task-failed/memory"},
+                                              {"crash-loop", "crash-loop/memory"}};
+  TaskCause out = cause_of(kinds[restarts > 0][facts.reason == "out-of-memory"], *task.name,
+                           fmt::format("{} {}{}.", task_subject(task), what,
+                                       restarts > 0 ? " and was restarted " + counted(restarts, "time") : ""),
+                           exit.time, facts);
   if (out.facts.reason == "out-of-memory") {
-    out.title = "Out of memory";
     const auto& granted = task.alloc->allocated_resources.tasks;
     if (const auto own = granted.find(*task.name); own != granted.end() && own->second.memory.memory_max_mb >= 0)
       out.text += fmt::format(" Its limit is {} MiB.",
@@ -142,8 +147,8 @@ std::string_view start_failure_reason(const model::TaskEvent& event) {
 }
 
 TaskCause start_failure(const TaskView& task, const model::TaskEvent& event) {
-  TaskCause out{"start-failure", "Cannot start", *task.name,
-                fmt::format("{} cannot start: {}", task_subject(task), event.display_message), event.time};
+  TaskCause out = cause_of("start-failure", *task.name,
+                           fmt::format("{} cannot start: {}", task_subject(task), event.display_message), event.time);
   CauseFacts& facts = out.facts;
   facts.reason = start_failure_reason(event);
   if (facts.reason == "driver" && task.spec != nullptr) {
@@ -162,7 +167,7 @@ TaskCause start_failure(const TaskView& task, const model::TaskEvent& event) {
 }
 
 TaskCause template_wait(const TaskView& task, const model::TaskEvent& event) {
-  TaskCause out{"template-blocked", "Template is waiting", *task.name, "", event.time};
+  TaskCause out = cause_of("template-blocked", *task.name, "", event.time);
   CauseFacts& facts = out.facts;
   facts.variable = detail_of(event, model::event_detail::missing_variable);
   const std::string missing = detail_of(event, model::event_detail::missing);
@@ -206,8 +211,7 @@ TaskCause with_waiting_task(TaskCause cause, const TaskView& task, std::span<con
       all, [](const TaskView& other) { return other.is_main() && !other.state->started_at.is_set(); });
   if (waiting == all.end()) return cause;
   cause.facts.waiting_task = *waiting->name;
-  cause.text +=
-      fmt::format("{} Task \"{}\" cannot start before it.", cause.text.ends_with('.') ? "" : ".", *waiting->name);
+  add_note(cause, fmt::format("Task \"{}\" cannot start before it.", *waiting->name));
   return cause;
 }
 
@@ -231,6 +235,18 @@ std::string counted(std::int64_t count, std::string_view noun) {
 
 std::string variable_need(std::string_view path) { return fmt::format("a template needs the variable \"{}\"", path); }
 
+std::string word_variable_wait(const model::Task* spec, std::string_view task, std::string_view finding,
+                               CauseFacts& facts) {
+  const std::string need = fmt::format("{}{}.", variable_need(facts.variable), finding);
+  facts.shared_text = "Tasks cannot start: " + need;
+  return fmt::format("{} cannot start: {}", task_subject(spec, task), need);
+}
+
+void add_note(TaskCause& cause, std::string_view sentence) {
+  cause.text += fmt::format("{} {}", cause.text.ends_with('.') ? "" : ".", sentence);
+  cause.facts.notes += fmt::format(" {}", sentence);
+}
+
 std::optional<TaskCause> task_cause(const model::Allocation& alloc, WallTime now) {
   const std::vector<TaskView> tasks = tasks_in_start_order(alloc);
   for (const TaskView& task : tasks) {
@@ -238,8 +254,8 @@ std::optional<TaskCause> task_cause(const model::Allocation& alloc, WallTime now
     if (auto cause = cause_in_events(task, false)) return with_waiting_task(std::move(*cause), task, tasks);
     for (const model::TaskEvent& event : task.events() | std::views::reverse)
       if (task.state->failed && event.fails_task)
-        return TaskCause{"task-failed", "Task failed", *task.name,
-                         fmt::format("{} failed: {}", task_subject(task), event.display_message), event.time};
+        return cause_of("task-failed", *task.name,
+                        fmt::format("{} failed: {}", task_subject(task), event.display_message), event.time);
   }
   return std::nullopt;
 }
@@ -273,15 +289,10 @@ std::optional<TaskCause> prestart_wait(const model::Allocation& alloc) {
   if (waiting == tasks.end()) return std::nullopt;
   for (const TaskView& task : tasks)
     if (task.has_hook("prestart") && !task.is_sidecar() && task.state->state == model::TaskRunState::running)
-      return TaskCause{
-          "prestart-waiting",
-          "Waiting for a prestart task",
-          *task.name,
-          fmt::format(R"(Task "{}" cannot start until the prestart task "{}" has finished.)", *waiting->name,
-                      *task.name),
-          task.state->started_at.unix_ns,
-          {.advice = "If the prestart task should keep running, set sidecar = true in its lifecycle block.",
-           .waiting_task = *waiting->name}};
+      return cause_of("prestart-waiting", *task.name,
+                      fmt::format(R"(Task "{}" cannot start until the prestart task "{}" has finished.)",
+                                  *waiting->name, *task.name),
+                      task.state->started_at.unix_ns, {.waiting_task = *waiting->name});
   return std::nullopt;
 }
 

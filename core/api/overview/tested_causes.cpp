@@ -1,18 +1,12 @@
 #include "core/api/overview/tested_causes.hpp"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include <fmt/format.h>
-#include <re2/re2.h>
-
-#include "core/model/serving.hpp"
 
 namespace core::api {
 namespace {
-
-constexpr std::size_t max_services_tested = 16;
 
 bool task_may_read(const Call& call, const model::Allocation& alloc, const Problem& problem) {
   if (!call.view.acl().enabled) return true;
@@ -47,9 +41,8 @@ void test_variable(const Call& call, const model::Allocation& alloc, Problem& pr
   } else {
     facts.reason = "variable-unreadable";
   }
-  const std::string need = variable_need(facts.variable);
-  for (std::string* const text : {&problem.cause, &facts.shared_text})
-    if (const std::size_t at = text->find(need); at != std::string::npos) text->insert(at + need.size(), finding);
+  const model::Task* const task = alloc.job->find_group(alloc.task_group)->find_task(problem.task);
+  problem.cause = word_variable_wait(task, problem.task, finding, facts) + facts.notes;
 }
 
 struct DiagnosedService {
@@ -98,61 +91,42 @@ void test_check(const model::TaskGroup& group, Problem& problem) {
     const std::string& label = check->port_label.empty() ? service->port_label : check->port_label;
     const bool calls_host = check->type != "script" && service->address.empty() &&
                             (check->address_mode.empty() || check->address_mode == "host");
-    if (!calls_host || !is_unpublished(group, label)) return;
-    problem.is_critical = problem.is_critical || problem.kind == "unhealthy";
-    problem.cause += fmt::format(" No container publishes the port \"{}\".", label);
-    problem.facts.advice = fmt::format("Add ports = [\"{}\"] to the task's config block.", label);
-    return;
-  }
-}
-
-/// The services of its own namespace that the task names in its templates and its environment.
-std::set<std::string> services_named(const Call& call, const model::Task& task) {
-  static const RE2 mention(R"re(nomadService\s+"(?:[\w-]+\.)?([\w-]+)"|\b([a-zA-Z0-9][\w-]*)\.service\.nomad\b)re");
-  std::set<std::string> out;
-  const auto search = [&](const std::string& text) {
-    if (!call.budget.spend(1 + text.size())) return;
-    re2::StringPiece rest(text);
-    std::string in_template;
-    std::string in_dns;
-    while (out.size() < max_services_tested && RE2::FindAndConsume(&rest, mention, &in_template, &in_dns))
-      out.insert(in_template + in_dns);
-  };
-  for (const auto& one : task.templates) search(one.embedded_tmpl);
-  for (const auto& [name, value] : task.env) search(value);
-  return out;
-}
-
-void test_needed_services(const Call& call, const model::TaskGroup& group, const model::Task& task, Problem& problem) {
-  std::set<std::string> names = services_named(call, task);
-  for (const DiagnosedService& own : services_in(group)) names.erase(own.service->name);
-  for (const std::string& name : names) {
-    bool serves = false;
-    call.state().allocs_of_service(problem.namespace_, name, [&](const state::Ref<model::Allocation>& alloc) {
-      serves = model::is_serving(*alloc, call.state().node(alloc->node_id).get());
-      return !serves && spend_on_row(call.budget);
-    });
-    if (!serves) problem.cause += fmt::format(" It uses the service \"{}\", of which no instance is serving.", name);
+    if (!calls_host || !is_unpublished(group, label)) {
+      // The query may have a secret.
+      if (check->type == "http")
+        add_finding(
+            problem,
+            fmt::format(R"(The check requests {} on port "{}".)", check->path.substr(0, check->path.find('?')), label),
+            "");
+      return;
+    }
+    problem.is_critical = problem.is_critical || problem.is("unhealthy");
+    return add_finding(problem, fmt::format("No container publishes the port \"{}\".", label),
+                       fmt::format("Add ports = [\"{}\"] to the task's config block.", label));
   }
 }
 
 }  // namespace
+
+void add_finding(Problem& problem, const std::string& sentence, std::string advice) {
+  problem.cause += (problem.cause.ends_with('.') ? " " : ". ") + sentence;
+  if (!advice.empty()) problem.facts.advice = std::move(advice);
+}
 
 void test_task_cause(const Call& call, Problem& problem) {
   const auto alloc = problem.alloc_id.empty() ? nullptr : call.state().alloc(problem.alloc_id);
   const model::TaskGroup* const group =
       alloc != nullptr && alloc->job != nullptr ? alloc->job->find_group(alloc->task_group) : nullptr;
   if (group == nullptr) return;
-  if (problem.kind == "template-blocked" && !problem.facts.variable.empty())
-    return test_variable(call, *alloc, problem);
+  if (problem.is("template-blocked") && !problem.facts.variable.empty()) return test_variable(call, *alloc, problem);
   if (problem.facts.reason == "check") test_check(*group, problem);
-  // What serves now says nothing about a failure that is over.
-  if (problem.kind == "restarts" || problem.kind == "reverted" ||
-      (alloc->job->runs_to_completion() && alloc->terminal()))
-    return;
   const model::Task* const task = group->find_task(problem.task.empty() ? problem.facts.log_task : problem.task);
-  if (task != nullptr && (problem.facts.reason == "check" || problem.facts.reason == "exit"))
-    test_needed_services(call, *group, *task, problem);
+  if (task == nullptr || problem.is("restarts") || (problem.facts.reason != "check" && problem.facts.reason != "exit"))
+    return;
+  test_task_spec(call, *group, *task, problem);
+  // What serves now says nothing about a failure that is over.
+  if (!problem.is("reverted") && !(alloc->job->runs_to_completion() && alloc->terminal()))
+    test_needed_services(call, *alloc, *group, *task, problem);
 }
 
 std::optional<Problem> unregistered_service(ClusterFacts& cluster, const model::Job& job,
@@ -160,13 +134,11 @@ std::optional<Problem> unregistered_service(ClusterFacts& cluster, const model::
   for (const auto& [service, task] : services_in(group)) {
     if (service->provider != "consul" || cluster.has_consul()) continue;
     Problem out = job_problem(
-        job, "service-unregistered", "Service is not registered",
+        job, "service-unregistered",
         fmt::format(R"(Service "{}" has the provider "consul", which is the default, but no client has Consul.)",
                     service->name),
         job.submit_time);
-    out.is_critical = false;
     out.facts.service = service->name;
-    out.facts.advice = R"(Set provider = "nomad" in the service block, or run Consul on the clients.)";
     return out;
   }
   return std::nullopt;

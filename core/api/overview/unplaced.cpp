@@ -61,8 +61,7 @@ std::optional<Problem> unplaced_problem(const Call& call, ClusterFacts& cluster,
   if (!metric && !is_waiting) return std::nullopt;
 
   const std::string why = metric ? placement_cause(job, group, *metric) : "the reasons have been garbage collected";
-  Problem out = job_problem(job, "unplaced", "Cannot be placed",
-                            fmt::format("Group \"{}\" cannot be placed: {}.", group.name, why),
+  Problem out = job_problem(job, "unplaced", fmt::format("Group \"{}\" cannot be placed: {}.", group.name, why),
                             eval != nullptr ? eval->create_time : job.submit_time);
   out.group = group.name;
   out.count = std::max({std::int64_t{1}, shortage.queued, shortage.unplaced});
@@ -77,11 +76,14 @@ std::optional<Problem> unplaced_problem(const Call& call, ClusterFacts& cluster,
                              is_impaired            ? "takes no new work: " + node->impairment
                              : node->drain_strategy ? "is draining"
                                                     : "was drained or marked ineligible");
+    // One more node may not be enough for all instances of a static port.
+    const std::string other_advice = out.facts.reason == "port" ? out.facts.advice + ' ' : "";
     out.facts.advice = is_impaired ? "See the problem of that node. The group is placed once that is resolved."
                        : metric->volume_waits.empty()
                            ? "Make that node eligible again, or add one like it."
                            : "Make the volume's node eligible again. To start without its data, run `nomad volume "
                              "claim delete`.";
+    out.facts.advice.insert(0, other_advice);
     out.node_id = node->id;
     out.node_name = node->name;
   }

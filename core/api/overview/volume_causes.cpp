@@ -1,5 +1,6 @@
 // Finds out why no node can give a group its volumes.
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -35,7 +36,11 @@ std::optional<VolumeFinding> host_volume_fault(const Call& call, const model::Jo
     return VolumeFinding{"is read-only", "Set read_only in the job's volume block, or remove it from the client's."};
   }
   const auto volume = call.state().row<state::HostVolumes>(state::pair_key(job.namespace_, offered.id));
-  if (volume == nullptr) return VolumeFinding{"does not exist in the job's namespace"};
+  if (volume == nullptr)
+    return VolumeFinding{
+        fmt::format(R"(is on node "{}", but is not registered in the job's namespace)", node.name),
+        "`nomad volume status -type host -namespace '*'` shows its namespace. If the servers do not know it, "
+        "run `nomad volume register` with its old path, because `volume create` makes an empty one."};
   if (volume->state != model::HostVolumeState::ready) return VolumeFinding{"is not ready"};
   const model::VolumeCapability wanted = model::capability_for(request);
   if (!model::has_capability(*volume, wanted))
@@ -82,6 +87,22 @@ std::optional<VolumeFinding> test_csi_volume(const Call& call, const model::Job&
 }
 
 }  // namespace
+
+std::vector<UnknownHostVolume> unknown_host_volumes(const Call& call) {
+  std::vector<UnknownHostVolume> out;
+  if (!call.identity.rights->on_nodes().may("read")) return out;
+  std::set<std::string> known;
+  call.state().rows<state::HostVolumes>("", [&](const auto& volume) {
+    known.insert(volume->id);
+    return spend_on_row(call.budget);
+  });
+  call.state().nodes("", [&](const state::Ref<model::Node>& node) {
+    for (const auto& [name, volume] : node->host_volumes)
+      if (!volume.id.empty() && !known.contains(volume.id)) out.push_back({node, &volume});
+    return spend_on_row(call.budget);
+  });
+  return out;
+}
 
 void test_volumes(const Call& call, ClusterFacts& cluster, const model::Job& job, const model::TaskGroup& group,
                   Problem& problem) {

@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <set>
+#include "core/api/overview/tested_causes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/api/volumes/routes.hpp"
 #include "core/api/volumes/shapes.hpp"
@@ -43,7 +44,23 @@ Answer page_of(const Call& call, const Wanted& wanted, const Show& show) {
   return page->answer(call);
 }
 
+Outcome list_unknown_host_volumes(Call& call) {
+  return read_tables(call, {Table::host_volumes, Table::nodes}, [&] {
+    json::array rows;
+    for (const auto& [node, volume] : unknown_host_volumes(call))
+      if (fits_query(call, "node_id", node->id) && fits_query(call, "node_pool", node->node_pool))
+        rows.push_back(json::object{{"ID", volume->id},
+                                    {"Name", volume->name},
+                                    {"NodeID", node->id},
+                                    {"NodeName", node->name},
+                                    {"HostPath", volume->path},
+                                    {"State", "unknown"}});
+    return json_answer(call, std::move(rows));
+  });
+}
+
 Outcome list_host_volumes(Call& call) {
+  if (call.query.flag("unknown")) return list_unknown_host_volumes(call);
   call.shows = acl::NamespaceCapability("host-volume-read");
   const std::string start = call.query.get("prefix");
   const auto wanted = [&](const model::DynamicHostVolume& volume) {

@@ -55,6 +55,8 @@ class Heartbeats {
   /// Nodes whose time is over; they are forgotten here.
   std::vector<std::string> expired(Now now);
   Instant deadline() const { return by_time_.empty() ? Instant::never() : by_time_.begin()->first; }
+  /// The longest that a client of a region of so many nodes waits between two heartbeats.
+  Duration longest_ttl(std::size_t nodes) const { return 2 * base_ttl(nodes); }
   std::size_t size() const { return by_node_.size(); }
 
  private:

@@ -73,8 +73,10 @@ void LeaderRole::establish(Turn& turn) {
   if (!leadership_ || is_established() || !replica_->is_leader()) return;
   // A new cluster has no release to go back to, so it keeps a history from the start.
   if (state().cluster_id().empty())
-    propose(turn.now, state::SetClusterMetadata{rng_.uuid(), turn.now.wall, knows(state::level_of_history)}, {},
-            turn.effects);
+    propose(turn.now,
+            state::SetClusterMetadata{rng_.uuid(), turn.now.wall, knows(state::level_of_history),
+                                      knows(state::level_of_full_history)},
+            {}, turn.effects);
   leadership_->begin(turn.now, turn.effects);
   time_without_leader_.reset();  // a restore begins again, with the nodes of another time
   follows_restart_ = false;

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/log_lines.hpp"
 #include "core/describe/hash.hpp"
 #include "core/keyring/identities.hpp"
 #include "core/keyring/node_identities.hpp"
@@ -18,10 +19,13 @@
 #include "core/server/requests/row_limits.hpp"
 #include "core/state/arrivals.hpp"
 #include "core/trust/authority.hpp"
+#include "core/wire/rpc/refusals.hpp"
 
 namespace core::server {
 namespace {
 
+constexpr Duration time_to_find_leader = 25s;  // for a client that has backed off during an outage
+constexpr std::ptrdiff_t max_unheard_listed = 100;
 using wire::rpc::FailureCode;
 
 constexpr Duration update_batch_window = 50ms;  // clients' reports are gathered that long into one entry
@@ -116,8 +120,10 @@ void Nodes::begin(Now now, Effects&) {
   // A leader of an earlier release has asked for no quick heartbeats.
   const bool were_quick = leader_.knows(level_of_quick_heartbeats);
   const bool follows_restart = leader_.follows_restart();
+  all_due_at_ = now.instant + heartbeats_.longest_ttl(leader_.state().node_count()) + time_to_find_leader;
   leader_.state().nodes("", [&](const state::Ref<model::Node>& node) {
     if (node->status == model::NodeStatus::down || state::is_awaited(*node)) return true;
+    if (node->status == model::NodeStatus::ready) unheard_.insert(node->id);
     if (were_quick && node->status == model::NodeStatus::ready && presence_.is_quick(*node)) {
       heartbeats_.inherit_quick(now, node->id, follows_restart);
       presence_.expect(now, *node, !time_without_leader || *time_without_leader > longest_quick_election);
@@ -137,6 +143,7 @@ void Nodes::applied(Now, const state::Command& command, const state::Applied&, E
       presence_.forget(id);
       twins_.forget(id);
       hashes_.erase(id);
+      unheard_.erase(id);
     }
   };
   if (const auto* gone = base::get_if<state::DeregisterNodes>(&command)) forget(gone->node_ids);
@@ -246,7 +253,7 @@ bool Nodes::is_introduced(Now now, const Caller& caller, const wire::rpc::NodeRe
        {"node_name", node.name},
        {"reason", why}});
   if (enforcement == "warn") return true;
-  refuse(caller, FailureCode::refused, "Permission denied: " + why, effects);
+  refuse(caller, FailureCode::refused, wire::rpc::refusal::not_introduced.with(why), effects);
   return false;
 }
 
@@ -294,10 +301,7 @@ bool Nodes::is_contested(Now now, const Caller& caller, const model::Node& known
 bool Nodes::is_second_agent(const Caller& caller, const std::string& node_id, Twins::Verdict verdict,
                             Effects& effects) {
   if (verdict == Twins::Verdict::found)
-    log(effects, world::LogLevel::error, "nomad",
-        "two agents run under one node ID because a client's data directory was copied. The first keeps the ID, and "
-        "the other registers as a new node or, in a managed cluster, exits",
-        {{"node_id", node_id}});
+    log(effects, world::LogLevel::error, "nomad", log_line::twin_agents, {{"node_id", node_id}});
   if (verdict == Twins::Verdict::fine) return false;
   // The other has registered in its place: it registers again, as one that nobody knows.
   if (verdict == Twins::Verdict::found)
@@ -316,6 +320,7 @@ Proposal Nodes::then_heard(const Caller& caller, const std::string& node_id, Ask
 
 Duration Nodes::renew(Now now, const model::Node& node, bool is_quick) {
   presence_.forget(node.id);
+  unheard_.erase(node.id);
   // A node that is down has no time to run out.
   if (node.status == model::NodeStatus::down) {
     heartbeats_.forget(node.id);
@@ -372,7 +377,13 @@ std::optional<Duration> Nodes::patience_with(Now now, const model::Node& node) c
   return most;
 }
 
+std::vector<std::string> Nodes::unheard(Now now) const {
+  if (now.instant < all_due_at_) return {};
+  return {unheard_.begin(), std::next(unheard_.begin(), std::min(std::ssize(unheard_), max_unheard_listed))};
+}
+
 void Nodes::expired(Now now, const std::string& node_id, Effects& effects) {
+  unheard_.erase(node_id);
   const auto node = leader_.state().node(node_id);
   if (!node || node->status == model::NodeStatus::down) return;
   const auto patience = patience_with(now, *node);

@@ -47,6 +47,8 @@ class Nodes : public Duty {
   /// Whether the node has registered or sent a heartbeat in this leadership.
   bool has_heard(const std::string& node_id) const { return twins_.has_heard(node_id); }
   std::size_t watched() const { return heartbeats_.size(); }
+  /// See Server::unheard_nodes().
+  std::vector<std::string> unheard(Now now) const;
   /// For each missed heartbeat, how long it took to commit the new status.
   const base::Samples& invalidations() const { return invalidations_; }
 
@@ -93,6 +95,8 @@ class Nodes : public Duty {
   Twins twins_;
   std::unordered_map<std::string, NodeHash> hashes_;  // a cache by node ID; never iterated
   std::set<std::string> expiring_;                    // nodes whose missed heartbeat is proposed, but not yet applied
+  std::set<std::string> unheard_;                     // inherited nodes that have neither reported nor expired
+  Instant all_due_at_{};                              // every client that runs has reported to this leader by then
   Instant signed_until_{};                            // rate limiter state; each signature advances this time
 
   // Client updates waiting to be batched.

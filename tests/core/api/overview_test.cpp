@@ -36,12 +36,13 @@ class Overview : public Api {
     eval_id = boost::json::parse(answer.body).at("EvalID").as_string();
   }
 
-  /// Places the allocation app.g[0] and applies a client update with the given status and task state.
-  std::string place(model::ClientStatus status, const model::TaskState& task, const std::string& previous = "") {
+  /// Places the allocation app.g[index] and applies a client update with the given status and task state.
+  std::string place(model::ClientStatus status, const model::TaskState& task, const std::string& previous = "",
+                    int index = 0) {
     model::Allocation alloc;
     alloc.id = rng.uuid();
     alloc.namespace_ = "default";
-    alloc.name = "app.g[0]";
+    alloc.name = "app.g[" + std::to_string(index) + "]";
     alloc.job_id = "app";
     alloc.task_group = "g";
     alloc.eval_id = eval_id;
@@ -290,6 +291,68 @@ TEST_F(Overview, AServiceWithoutInstancesIsStopped) {
   EXPECT_EQ(health().at("Health"), "stopped");
 }
 
+TEST_F(Overview, AServiceThatHasFailedForGoodStaysAProblemWhenItsAllocationsAreCollected) {
+  fill();
+  register_app();
+  const std::string id = place(model::ClientStatus::failed, crashed());
+  model::Evaluation eval = *view.held.eval(eval_id);
+  eval.status = model::EvalStatus::complete;
+  ASSERT_EQ(apply(state::UpdateEvals{{eval}, now.wall}).error, "");
+  state::DeleteEvals collected;
+  collected.eval_ids = {eval_id};
+  collected.alloc_ids = {id};
+  ASSERT_EQ(apply(collected).error, "");
+  EXPECT_EQ(health().at("Label"), "failed");
+  EXPECT_EQ(health().at_pointer("/Problems/0/Kind"), "service-ended");
+}
+
+TEST_F(Overview, AnEvaluationThatNobodyFinishesIsAProblemAfterAMinute) {
+  register_app();
+  now.wall = now.wall + 59s;
+  EXPECT_EQ(read("/v1/overview").at("ProblemCount"), 0);
+  now.wall = now.wall + 1s;
+  EXPECT_EQ(health().at_pointer("/Problems/0/Kind"), "stalled");
+  EXPECT_EQ(health().at_pointer("/Problems/0/Cause").as_string(),
+            "No scheduler has finished evaluation " + eval_id.substr(0, 8) + ".");
+  EXPECT_EQ(health().at("Health"), "starting");
+}
+
+TEST_F(Overview, ATaskThatDoesNotStartIsAProblemAfterAMinuteUnlessItDownloads) {
+  fill();
+  register_app();
+  model::TaskState waiting;
+  waiting.events = {event_of("Downloading Artifacts")};
+  const std::string id = place(model::ClientStatus::pending, waiting);
+  now.wall = now.wall + 5min;
+  EXPECT_TRUE(health().at("Problems").as_array().empty());
+
+  model::Allocation alloc = *view.held.alloc(id);
+  waiting.events.push_back(event_of("Driver", "Waiting for the driver's plugin to start"));
+  alloc.task_states["t"] = waiting;
+  ASSERT_EQ(apply(state::UpdateAllocsFromClient{{alloc}, {}, now.wall}).error, "");
+  now.wall = now.wall + 59s;
+  EXPECT_TRUE(health().at("Problems").as_array().empty());
+  now.wall = now.wall + 1s;
+  EXPECT_EQ(health().at_pointer("/Problems/0/Kind"), "stalled");
+  EXPECT_EQ(health().at_pointer("/Problems/0/Cause"),
+            R"(Task "t" has not started. Its last event: Waiting for the driver's plugin to start)");
+}
+
+TEST_F(Overview, ADrainThatTheJobForbidsIsAProblemHoweverManyInstancesAreSteady) {
+  fill();
+  const Answer answer = write("PUT", "/v1/jobs", R"({"Job": {"ID": "app", "TaskGroups": [{"Name": "g", "Count": 20,
+      "Migrate": {"MaxParallel": 0}, "Update": {"MaxParallel": 0},
+      "Tasks": [{"Name": "t", "Driver": "raw_exec", "Config": {"command": "/bin/true"}}]}]}})");
+  ASSERT_EQ(answer.status, 200) << answer.body;
+  eval_id = boost::json::parse(answer.body).at("EvalID").as_string();
+  for (int index = 0; index < 20; ++index) place(model::ClientStatus::running, steady(), "", index);
+  ASSERT_EQ(health().at("Health"), "healthy");
+  ASSERT_EQ(
+      apply(state::DrainNode{.node_id = view.own_node->id, .drain = model::DrainStrategy{}, .time = now.wall}).error,
+      "");
+  EXPECT_EQ(health().at_pointer("/Problems/0/Kind"), "drain-blocked");
+}
+
 TEST_F(Overview, SaysWhatBlocksAPlacement) {
   register_app();
   model::Evaluation eval = *view.held.eval(eval_id);
@@ -346,6 +409,45 @@ TEST_F(Overview, TheIndexWaitsForAChangeOfAnyTable) {
   EXPECT_NE(core::base::get_if<Wait>(&outcome), nullptr);
   ASSERT_EQ(write("PUT", "/v1/namespace/new", R"({"Name": "new"})").status, 200);
   EXPECT_EQ(read(waiting).at("Index"), index);
+}
+
+TEST_F(Overview, NamesLikelyMistakesInTheBlockOfAFailingTask) {
+  const auto cause_with = [&](const std::string& of_task, const std::string& mode = "host") {
+    write("DELETE", "/v1/job/app?purge=true");
+    const Answer answer = write(
+        "PUT", "/v1/jobs",
+        R"({"Job": {"ID": "app", "TaskGroups": [{"Name": "g", "Networks": [{"Mode": ")" + mode +
+            R"(", "DynamicPorts": [{"Label": "my-http"}]}], "Tasks": [{"Name": "t", "Driver": "docker", "Config": {"image": "x"}, )" +
+            of_task + "}]}]}}");
+    eval_id = boost::json::parse(answer.body).at("EvalID").as_string();
+    place(model::ClientStatus::failed, crashed());
+    return std::string(health().at("Problems").at(0).at("Cause").as_string());
+  };
+  using testing::EndsWith;
+  const std::string local = R"("Env": {"DB": "postgres://me:secret@localhost/db"})";
+  EXPECT_THAT(cause_with(local), EndsWith("2 times. DB names localhost, which is only the task's own container."));
+  EXPECT_THAT(cause_with(local, "bridge"), EndsWith("2 times."));
+  const std::string file = R"("Templates": [{"DestPath": "secrets/app.env", "EmbeddedTmpl": "# keys\nKEY=secret")";
+  EXPECT_THAT(cause_with(file + "}]"), EndsWith(R"(The template "secrets/app.env" sets KEY, but only in a file.)"));
+  EXPECT_THAT(cause_with(file + R"(, "Envvars": true}])"), EndsWith("2 times."));
+  EXPECT_THAT(cause_with(file + R"(}], "Env": {"ENV_FILE": "/secrets/app.env"})"), EndsWith("2 times."));
+  EXPECT_THAT(cause_with(R"("Env": {"PORT": "${NOMAD_PORT_web}"})"), EndsWith(R"(but its group has no port "web".)"));
+  EXPECT_THAT(cause_with(R"("Env": {"PORT": "${NOMAD_PORT_my_http}"})"), EndsWith("2 times."));
+}
+
+TEST_F(Overview, AWaitForAJobThatDoesNotExistIsAProblemBeforeItsTimeout) {
+  register_app("batch");
+  model::Job job = *view.held.job("default", "app");
+  job.id = job.name = "next";
+  job.dependencies.emplace().jobs.push_back({.name = "migrations"});
+  const Answer answer =
+      write("PUT", "/v1/jobs", boost::json::serialize(boost::json::object{{"Job", describe::to_json(job)}}));
+  ASSERT_EQ(answer.status, 200) << answer.body;
+  EXPECT_EQ(read("/v1/overview").at("ProblemCount"), 0) << "the other file may be the next to arrive";
+  now.wall = now.wall + 1min;
+  const boost::json::value problem = read("/v1/overview").at("Problems").at(0);
+  EXPECT_EQ(problem.at("Kind"), "dependency-missing");
+  EXPECT_EQ(problem.at("Cause"), R"(The job waits for job "migrations", which does not exist.)");
 }
 
 }  // namespace

@@ -44,6 +44,40 @@ class TestedCausesTest(support.TestCase):
         self.assertIn('provider = "nomad"', told(agent, "unlisted", "no client has Consul")["Advice"])
         self.assertEqual(health(agent, "unlisted")["Label"], "degraded")
 
+    def test_a_service_that_a_failing_task_cannot_reach(self) -> None:
+        agent = self.dev_agent(f'client {{\n dns {{\n enabled = true\n address = "127.0.0.1"\n port = {support.free_port()}\n}}\n}}')
+        fixed = support.free_port()
+        for name, port in (("db", ""), ("cache", f"static = {fixed}")):
+            self.run_job(agent, name, group=f'network {{\n port "p" {{ {port} }}\n}}\n'
+                                            f'service {{\n name = "{name}"\n provider = "nomad"\n port = "p"\n}}')
+            agent.running(name)
+        cases = (("alone", 'DB_HOST = "db"', 'uses "db" as a host name'),
+                 ("url", 'URL = "postgres://me:secret@db:5432/shop"', 'uses "db" as a host name'),
+                 ("dynamic", 'DB_HOST = "db.service.nomad"', "that has a dynamic port"),
+                 ("other-port", 'CACHE = "cache.service.nomad:1"', f"which is on port {fixed}"),
+                 ("absent", 'MAIL = "mail.service.nomad"', "of which no instance is serving"))
+        for name, variable, _ in (*cases, ("innocent", f'DB_USER = "db"\n CACHE = "cache.service.nomad:{fixed}"', "")):
+            self.run_job(agent, name, script="exit 1", task=f"env {{\n {variable}\n}}")
+        for name, _, words in cases:
+            told(agent, name, words)
+        self.assertNotIn(" It ", told(agent, "innocent", "exited with code 1")["Cause"])
+
+    def test_a_node_without_a_dns_server_and_a_volume_that_the_servers_have_lost(self) -> None:
+        agent = self.combined_agent("one", "server {\n enabled = true\n bootstrap_expect = 1\n}\nclient { enabled = true }")
+        self.run_job(agent, "web", script="exit 1", task='env { DB_HOST = "db.service.nomad" }')
+        self.assertIn("client.dns", told(agent, "web", "runs no DNS server")["Advice"])
+        empty = f"{self.folder}/empty.snap"
+        self.assertEqual(agent.nomad("operator", "snapshot", "save", empty)[0], 0)
+        spec = self.write("data.hcl", 'type = "host"\nname = "data"\nplugin_id = "mkdir"\ncapability {\n'
+                                      ' access_mode = "single-node-writer"\n attachment_mode = "file-system"\n}')
+        self.assertEqual(agent.nomad("volume", "create", spec)[0], 0)
+        self.assertNotIn("do not know", agent.nomad("volume", "status")[2])
+        self.assertEqual(agent.nomad("operator", "snapshot", "restore", empty)[0], 0)
+        wait_until(lambda: 'the volume "data", which the servers do not know' in agent.nomad("volume", "status")[2],
+                   "volume status names the volume")
+        self.run_job(agent, "db", group=volume("data"))
+        self.assertIn("volume register", told(agent, "db", "is not registered")["Advice"])
+
     def test_a_volume_has_a_named_holder_or_a_named_fault(self) -> None:
         agent = self.dev_agent(local=True, management=True)
         alone = 'access_mode = "single-node-single-writer"\n attachment_mode = "file-system"'

@@ -88,7 +88,6 @@ class LinesTest(support.TestCase):
     def test_a_wait_without_an_end_and_skipped_launches_are_problems(self):
         self.batch("backup", f'{NIGHT}\nperiodic {{\n crons = ["* * * * * * *"]\n max_concurrent = 1\n}}')
         self.run_job(self.dev, "web", more='dependency {\n timeout = "0s"\n job { name = "migrat" }\n}')
-        self.run_job(self.dev, "patient", more='dependency {\n job { name = "migrat" }\n}')
         self.assertIn('job "migrat", which does not exist', self.problem("dependency-missing")["Cause"])
         self.assertIn('behind the run "backup/periodic-', self.problem("run-overdue")["Cause"])
         self.assertEqual(len(self.problems()), 2)

@@ -92,6 +92,7 @@ const std::map<std::string, std::string, std::less<>> routes_without_body{
     {"DELETE /v1/cluster/member/:id", ""},
     {"DELETE /v1/cluster/token/:id", ""},
     {"PUT /v1/history/start", ""},
+    {"PUT /v1/operator/webhook/test", ""},
     {"PUT /v1/system/reconcile/summaries", ""},
     {"PUT /v1/operator/raft/transfer-leadership", "id=id-2"},
     {"PUT /v1/operator/license", ""},

@@ -1,0 +1,168 @@
+#include "core/api/overview/stalls.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/api/allocs/task_events.hpp"
+#include "core/api/overview/waits.hpp"
+#include "core/model/serving.hpp"
+#include "core/state/arrivals.hpp"
+#include "core/state/holds.hpp"
+
+namespace core::api {
+namespace {
+
+constexpr Duration max_stall = 1min;
+constexpr Duration max_download = 10min;  // its client reports no progress, or only every two minutes
+
+Duration longest_check_interval(const model::TaskGroup& group) {
+  Duration out{};
+  const auto add = [&](const std::vector<model::Service>& services) {
+    for (const model::Service& service : services)
+      for (const model::ServiceCheck& check : service.checks) out = std::max(out, check.interval);
+  };
+  add(group.services);
+  for (const model::Task& task : group.tasks) add(task.services);
+  return out;
+}
+
+Duration time_to_become_healthy(const model::TaskGroup& group) {
+  Duration out = group.migrate ? group.migrate->min_healthy_time : Duration{};
+  if (group.update) out = std::max({out, group.update->min_healthy_time, group.update->stagger});
+  return out + longest_check_interval(group);
+}
+
+Duration time_to_shut_down(const model::TaskGroup& group) {
+  Duration out = group.shutdown_delay.value_or(Duration{});
+  for (const model::Task& task : group.tasks) out += task.shutdown_delay + task.kill_timeout.value_or(Duration{});
+  return out;
+}
+
+class StallSearch {
+ public:
+  StallSearch(const Call& call, const model::Job& job, const Unfinished& left) : call_(call), job_(job), left_(left) {}
+
+  std::optional<Problem> find() && {
+    if (left_.deployment != nullptr) changed_at(left_.deployment->modify_time);
+    if (is_recent()) return std::nullopt;
+    call_.state().evals_of_job(job_.namespace_, job_.id, [&](const state::Ref<model::Evaluation>& eval) {
+      if (eval->status == model::EvalStatus::pending && eval->wait_until <= call_.now.wall) note_pending(*eval);
+      return spend_on_row(call_.budget);
+    });
+    call_.state().allocs_of_job(job_.namespace_, job_.id, [&](const state::Ref<model::Allocation>& alloc) {
+      note(*alloc);
+      return spend_on_row(call_.budget);
+    });
+    for (const model::TaskGroup& group : job_.task_groups) {
+      if (left_.deployment != nullptr && group.update && group.update->health_check == "manual" && starting_ == nullptr)
+        return std::nullopt;
+      if (left_.deployment != nullptr || left_.is_drained) allow(time_to_become_healthy(group));
+    }
+    return is_recent() ? std::nullopt : explain();
+  }
+
+ private:
+  void changed_at(std::int64_t time) { since_ = std::max(since_, WallTime{time}); }
+  void allow(Duration time) { allowed_ = std::max(allowed_, time); }
+  bool is_recent() const { return call_.now.wall < since_ + max_stall + allowed_; }
+
+  // The oldest one counts, or a stream of new evaluations would hide that none is processed.
+  void note_pending(const model::Evaluation& eval) {
+    if (pending_ == nullptr || eval.create_index < pending_->create_index) pending_ = &eval;
+  }
+
+  void note(const model::Allocation& alloc) {
+    changed_at(alloc.modify_time);
+    const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
+    if (alloc.client_terminal() || group == nullptr) return;
+    if (const auto node = call_.state().node(alloc.node_id); node != nullptr && node->drain_strategy)
+      changed_at(node->drain_strategy->started_at.unix_ns);
+    if (alloc.server_terminal() || alloc.tasks_stopping) {
+      allow(time_to_shut_down(*group));
+      stopping_ = &alloc;
+    } else if (model::serving_if_reachable(alloc) == model::Serving::checks_pending) {
+      allow(longest_check_interval(*group));
+    } else if (model::serving_if_reachable(alloc) == model::Serving::tasks_not_running) {
+      note_start(alloc);
+    }
+  }
+
+  void note_start(const model::Allocation& alloc) {
+    if (alloc.task_states.empty() && starting_ == nullptr) starting_ = &alloc;
+    for (const auto& [name, task] : alloc.task_states) {
+      if (task.state != model::TaskRunState::pending) continue;
+      const model::Task* const spec = alloc.job->find_group(alloc.task_group)->find_task(name);
+      if (spec != nullptr && spec->lifecycle && spec->lifecycle->hook == "poststop") continue;
+      if (starting_ == nullptr) starting_ = &alloc;
+      const std::vector<model::TaskEvent> events = events_of(task);
+      if (events.empty()) continue;
+      const model::TaskEvent& last = events.back();
+      if (last.type == "Downloading Artifacts" || last.details.contains("image")) allow(max_download - max_stall);
+      if (last_event_ && last_event_->time >= last.time) continue;
+      starting_ = &alloc;
+      task_ = name;
+      last_event_ = last;
+    }
+    is_preparing_ = is_preparing_ || prestart_wait(alloc).has_value();
+  }
+
+  Problem of_alloc(const model::Allocation& alloc, std::string task, std::string text) const {
+    Problem out = alloc_problem(alloc, cause_of("stalled", std::move(task), std::move(text), since_.unix_ns));
+    out.own_count = 0;
+    return out;
+  }
+
+  std::optional<Problem> explain() const {
+    if (is_preparing_) return std::nullopt;  // that has a kind of its own
+    if (last_event_)
+      return of_alloc(
+          *starting_, task_,
+          fmt::format("Task \"{}\" has not started. Its last event: {}", task_, last_event_->display_message));
+    if (starting_ != nullptr) return of_alloc(*starting_, "", "Its client has not reported on the allocation yet.");
+    if (pending_ != nullptr) {
+      const WallTime due = std::max(WallTime{pending_->modify_time}, pending_->wait_until);
+      if (call_.now.wall < due + max_stall || call_.state().scheduler_config().pause_eval_broker) return std::nullopt;
+      if (const auto awaited = state::awaited_alloc_of(call_.state(), job_))
+        return of_alloc(
+            *awaited, "",
+            fmt::format("The job is not scheduled until node \"{}\" has moved to this cluster.", awaited->node_name));
+      Problem out = job_problem(job_, "stalled",
+                                fmt::format("No scheduler has finished evaluation {:.8}.", pending_->id), due.unix_ns);
+      out.facts.advice = "Check the leader's load, and its settings num_schedulers and enabled_schedulers.";
+      return out;
+    }
+    // The other instances of a batch job may have finished, and been garbage collected.
+    if (job_.runs_to_completion()) return std::nullopt;
+    if (stopping_ != nullptr) return of_alloc(*stopping_, "", "The allocation has not stopped.");
+    const std::vector<GroupWait> waits = waits_of(call_.state(), job_, read_current_allocs(call_, job_));
+    return job_problem(job_, "stalled",
+                       !waits.empty()          ? waits.front().text
+                       : left_.lacks_instances ? "The job has too few instances, and none is starting."
+                       : left_.is_drained      ? "The job has not left a node that is draining."
+                                               : "The deployment has not finished.",
+                       since_.unix_ns);
+  }
+
+  const Call& call_;
+  const model::Job& job_;
+  const Unfinished& left_;
+  WallTime since_{job_.submit_time};
+  Duration allowed_{};
+  bool is_preparing_ = false;
+  const model::Evaluation* pending_ = nullptr;
+  const model::Allocation* stopping_ = nullptr;
+  const model::Allocation* starting_ = nullptr;
+  std::string task_;  // of `starting_`, with `last_event_`
+  std::optional<model::TaskEvent> last_event_;
+};
+
+}  // namespace
+
+std::optional<Problem> stall_problem(const Call& call, const model::Job& job, const Unfinished& left) {
+  if ((!left.lacks_instances && left.deployment == nullptr && !left.is_drained) || state::is_held(call.state(), job))
+    return std::nullopt;
+  return StallSearch(call, job, left).find();
+}
+
+}  // namespace core::api
