@@ -102,10 +102,16 @@ def copied_helper(lines: list[str], at: int) -> str | None:
     return None
 
 
+def has_commit(commit: str) -> bool:
+    """Prints what to do if the clone lacks it."""
+    if subprocess.run(["git", "cat-file", "-e", f"{commit}^{{commit}}"], check=False, capture_output=True).returncode == 0:
+        return True
+    print(f"{sys.argv[0]}: cannot tell which lines are new: this clone lacks commit {commit}. Run: git fetch --unshallow")
+    return False
+
+
 def main(since: str = SINCE) -> int:
-    if subprocess.run(["git", "cat-file", "-e", f"{since}^{{commit}}"], check=False, capture_output=True).returncode != 0:
-        print(f"scripts/helpers.py: cannot tell which lines are new: this clone lacks commit {since}. "
-              "Run: git fetch --unshallow")
+    if not has_commit(since):
         return 1
     texts: dict[str, list[str]] = {}
     copies = 0

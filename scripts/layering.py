@@ -18,6 +18,7 @@ ALLOWED = {
     "core/telemetry": ["core/describe", "core/world"],
     "core/vault": ["core/describe/loose_json.hpp", "core/world"],
     "core/model": ["core/describe"],
+    "core/webhook": ["core/describe", "core/model", "core/world"],
     "core/hcl": ["core/describe", "core/template"],
     "core/template": ["core/crypto", "core/describe"],
     "core/cloud": ["core/artifact", "core/crypto", "core/describe", "core/hcl", "core/template", "core/world"],
@@ -47,7 +48,7 @@ ALLOWED = {
     "core/adoption": ["core/client", "core/describe", "core/drivers", "core/jobspec", "core/migration", "core/model",
                       "core/wire/protobuf/varint.hpp", "core/world"],
     "core/api": ["core/acl", "core/consul", "core/crypto", "core/describe", "core/hcl", "core/jobspec", "core/keyring", "core/model", "core/scheduler", "core/server",
-                 "core/state", "core/telemetry", "core/trust", "core/wire", "core/world"],
+                 "core/state", "core/telemetry", "core/trust", "core/webhook", "core/wire", "core/world"],
     "core/agent": ["core"],
     "io-real": ["core/artifact", "core/cloud", "core/world", "core/describe", "io-real"],
     "io-sim": ["core/artifact", "core/crypto", "core/world", "core/describe", "core/model/device.hpp", "core/wire/protobuf/varint.hpp", "io-sim"],
@@ -75,8 +76,9 @@ SIMULATOR = {
     "rules/cluster": "rules rules/api/values.hpp rules/coverage rules/jobs rules/tasks scenario worlds/cluster",
     "rules/rest": "rules/judging.hpp",
     "rules/visitors": "rules worlds/cluster",
-    "rules/watch": "rules rules/cluster rules/coverage rules/gossip rules/jobs rules/raft rules/rest rules/tasks scenario "
-                   "worlds/cluster",
+    "rules/silence": "rules rules/api/values.hpp rules/jobs rules/tasks rules/visitors worlds/cluster",
+    "rules/watch": "rules rules/cluster rules/coverage rules/gossip rules/jobs rules/raft rules/rest rules/silence "
+                   "rules/tasks scenario worlds/cluster",
     "report/page": "",
     "report": "report/page rules scenario worlds/cluster",
     "drive/generated": "",
@@ -120,6 +122,8 @@ ALLOWED |= {"io-real/dns": [*ALLOWED["io-real"], "core/client/dns/standby.hpp"],
             "io-sim/host": [*ALLOWED["io-sim"], "core/client/dns/standby.hpp"]}
 # CheckResult is what the API shows of a check.
 ALLOWED |= {"simulator/rules/tasks": [*FOR_RULES, "core/client/services/check.hpp"]}
+# SILENCE sends its request through the API's front door, and unpacks task events.
+ALLOWED |= {"simulator/rules/silence": [*FOR_RULES, "core/api/api.hpp", "core/api/allocs/task_events.hpp"]}
 ALLOWED |= {"simulator": FOR_THE_SIMULATOR, "simulator/rules": FOR_RULES, "simulator/rules/api": ["core/crypto"],
             "simulator/rules/jobs": ["core/describe", "core/model", "core/state", "core/world"],
             # REST is the exception: it judges whether that code was called.

@@ -158,7 +158,7 @@ class ClusterEventReader::Reading {
       const JobName job{eval.namespace_, eval.job_id};
       if (eval.failed_tg_allocs.empty()) continue;
       const auto& [group, metric] = *eval.failed_tg_allocs.begin();
-      const std::string why = placement_failure_text(metric);
+      const std::string why = placement_failure_text(after_.job(eval.namespace_, eval.job_id).get(), group, metric);
       // A blocked evaluation is retried on every node change. Report a new cause, but not a change in node counts.
       std::string cause = why;
       std::erase_if(cause, [](char c) { return c >= '0' && c <= '9'; });

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/api/overview/causes.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::report {
@@ -32,6 +33,12 @@ std::string placement_failure_text(const core::model::AllocMetric& metric) {
   for (const auto& [name, nodes] : metric.dimension_exhausted)
     lines.push_back(fmt::format("Dimension \"{}\" exhausted on {} nodes", name, nodes));
   return lines.empty() ? "the scheduler gave no reason" : fmt::format("{}", fmt::join(lines, "; "));
+}
+
+std::string placement_failure_text(const core::model::Job* job, const std::string& group,
+                                   const core::model::AllocMetric& metric) {
+  const core::model::TaskGroup* const spec = job == nullptr ? nullptr : job->find_group(group);
+  return spec == nullptr ? placement_failure_text(metric) : core::api::placement_cause(*job, *spec, metric);
 }
 
 }  // namespace simulator::report

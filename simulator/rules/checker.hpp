@@ -92,6 +92,16 @@ struct TaskEnd {
   const io_sim::HostTask& task;
 };
 
+struct VisitedService;
+
+/// Some of a visitor's requests have failed, with or without an excuse of VISITOR.
+struct FailedVisit {
+  const std::string& visitor;
+  const VisitedService& service;
+  NodeId from;
+  core::Duration interval;  // until the next visit
+};
+
 /// The cluster after the faults have ended.
 struct RunEnd {
   const Cluster& cluster;

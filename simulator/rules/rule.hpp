@@ -21,6 +21,7 @@ struct Process;
 namespace simulator::checkers {
 
 struct Commit;
+struct FailedVisit;
 struct Handled;
 struct Round;
 struct RunEnd;
@@ -46,6 +47,8 @@ enum class Hook {
   restored,
   looked,
   owed,
+  visit_failed,
+  after_all,
   count
 };
 
@@ -73,8 +76,11 @@ class Rule {
   virtual std::optional<Violation> task_launching(const TaskLaunch&) { return ignore(Hook::task_launching); }
   virtual std::optional<Violation> task_signalled(const TaskSignal&) { return ignore(Hook::task_signalled); }
   virtual void task_ended(const TaskEnd&) { ignore(Hook::task_ended); }
+  virtual void visit_failed(const FailedVisit&) { ignore(Hook::visit_failed); }
   /// Lists what has not recovered from the faults. It is called until the list is empty or `settle` has elapsed.
   virtual void at_end(const RunEnd&, std::vector<Violation>&) { ignore(Hook::at_end); }
+  /// Once, when the run is over and no other hook has reported anything.
+  virtual std::optional<Violation> after_all() { return ignore(Hook::after_all); }
 
   // Hooks for rules that see only what an operator sees (Scope::jobs). Worlds without agents call them too.
 

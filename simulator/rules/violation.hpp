@@ -1,6 +1,7 @@
 // The report of a failed rule.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -21,6 +22,9 @@ struct Violation {
   core::Instant at;       // since the run began; zero if the reporter does not know the run's clock
   std::string what;
   std::optional<std::uint32_t> node{};  // the node whose event revealed it; empty for a check of the whole cluster
+  std::string job{};                    // of COUNT: the ID of the job whose count is not met
+  std::optional<std::size_t>
+      expectation{};  // of EXPECT: the index of the scenario's `expect` entry, if it is about one
 
   operator Unwell() const { return {invariant, what}; }
 };

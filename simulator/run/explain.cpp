@@ -1,20 +1,48 @@
 #include "simulator/run/explain.hpp"
 
+#include <algorithm>
 #include <string_view>
 
 #include <fmt/format.h>
 
-#include "simulator/report/job_words.hpp"
-#include "simulator/rules/cluster/task_causes.hpp"
-#include "simulator/scenario/lacks.hpp"
+#include "simulator/run/hindrance.hpp"
 #include "simulator/scenario/own_jobs.hpp"
 
 namespace simulator {
 namespace {
 
-std::string why_it_does_not_run(const core::state::State& now, const core::model::Job& job) {
+// A job that a violation is about.
+struct Subject {
+  std::string job;
+  bool should_complete = false;
+};
+
+std::vector<Subject> subjects_of(const Expectation& expectation) {
+  std::vector<Subject> out;
+  const auto add = [&](const Happening& one) { out.push_back({one.name, one.kind == Happening::Kind::job_complete}); };
+  core::base::visit(
+      [&]<class T>(const T& one) {
+        if constexpr (std::same_as<T, JobAtTheEnd>) {
+          out.push_back({one.job, one.complete.has_value()});
+        } else if constexpr (std::same_as<T, CountOf>) {
+          add(one.happening);
+        } else if constexpr (requires { one.condition; }) {
+          for (const Comparison& comparison : one.condition.all) {
+            const Quantity& quantity = comparison.quantity;
+            if (quantity.kind == Quantity::Kind::count_of)
+              add(quantity.of);
+            else
+              out.push_back({quantity.job, quantity.kind == Quantity::Kind::job_complete});
+          }
+        }
+      },
+      expectation.what);
+  return out;
+}
+
+Hindrance why_it_does_not_run(const core::state::State& now, const core::model::Job& job) {
   for (const core::model::TaskGroup& group : job.task_groups)
-    if (std::string trouble = checkers::group_trouble(now, job, group.name); !trouble.empty()) return trouble;
+    if (Hindrance trouble = hindrance_of_tasks(now, job, group.name); !trouble.text.empty()) return trouble;
   bool is_blocked = false;
   core::state::Ref<core::model::Evaluation> newest;
   now.evals_of_job(job.namespace_, job.id, [&](const core::state::Ref<core::model::Evaluation>& eval) {
@@ -22,15 +50,18 @@ std::string why_it_does_not_run(const core::state::State& now, const core::model
     if (!eval->failed_tg_allocs.empty() && (!newest || eval->modify_index > newest->modify_index)) newest = eval;
     return true;
   });
-  return is_blocked && newest ? report::placement_failure_text(newest->failed_tg_allocs.begin()->second) : "";
+  if (!is_blocked || !newest) return {};
+  const auto& [group, metric] = *newest->failed_tg_allocs.begin();
+  return hindrance_of_placement(&job, group, metric);
 }
 
 void explain_job(const core::state::State& now, const Scenario& scenario, const core::model::Job& job,
-                 checkers::Violation& violation) {
-  const bool is_count = violation.invariant == "COUNT";
-  const std::string cause = is_count ? violation.what : why_it_does_not_run(now, job);
-  if (!is_count && !cause.empty()) violation.what += "; " + cause;
-  if (!cause.empty() || violation.what.contains(" complete")) violation.what += advice(scenario, job, cause);
+                 const Subject& subject, checkers::Violation& violation) {
+  const bool is_count = violation.invariant == "COUNT";  // which has told the cause itself
+  const Hindrance cause = why_it_does_not_run(now, job);
+  if (!is_count && !cause.text.empty()) violation.what += "; " + cause.text;
+  if (is_count || !cause.text.empty() || subject.should_complete)
+    violation.what += advice(scenario, job, cause.symptoms);
 }
 
 struct AttributeKey {
@@ -62,15 +93,19 @@ const MachinePlan& machine_plan_of(const ClusterPlan& cluster, const NodePlan& n
 void explain_violations(const Cluster& cluster, const Scenario& scenario,
                         std::vector<checkers::Violation>& violations) {
   for (checkers::Violation& violation : violations) {
-    if (violation.invariant != "COUNT" && violation.invariant != "EXPECT") continue;
+    if (!violation.expectation && violation.job.empty()) continue;
+    const std::vector<Subject> subjects = violation.expectation
+                                              ? subjects_of(scenario.expect.at(*violation.expectation))
+                                              : std::vector{Subject{violation.job}};
     bool is_explained = false;
     for (std::size_t region = 0; region < cluster.regions().size() && !is_explained; ++region) {
       const auto leader = cluster.established_leader(region);
       if (!leader) continue;
       const core::state::State now = cluster.server(*leader)->state();
       now.jobs("*", "", [&](const core::state::Ref<core::model::Job>& job) {
-        is_explained = !is_generated(scenario, job->id) && violation.what.contains(fmt::format("job {} ", job->id));
-        if (is_explained) explain_job(now, scenario, *job, violation);
+        const auto subject = std::ranges::find(subjects, job->id, &Subject::job);
+        is_explained = subject != subjects.end() && !is_generated(scenario, job->id);
+        if (is_explained) explain_job(now, scenario, *job, *subject, violation);
         return !is_explained;
       });
     }

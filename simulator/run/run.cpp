@@ -111,6 +111,7 @@ class Run {
     if (scenario_.uptime) uptime_.emplace(cluster_, *scenario_.uptime, operator_, faults_, choices_);
     if (!scenario_.visitors.empty()) {
       visitors_.emplace(cluster_, scenario_, [this]() -> const auto& { return watch_.jobs().promises().state(); });
+      visitors_->on_failure = [this](const checkers::FailedVisit& visit) { watch_.visit_failed(visit); };
       expectations_.set_visits(visitors_->visits());
     }
     if (scenario_.api) api_users_.emplace(cluster_, *scenario_.api, faults_, story_, choices_);
@@ -218,11 +219,11 @@ class Run {
     return out;
   }
 
-  std::string advice_for(const std::string& job_file, const std::string& cause) const {
+  std::string advice_for(const std::string& job_file) const {
     std::string out;
     each_action(scenario_, [&](Place, const Action& action) {
       const auto* const run = core::base::get_if<RunJob>(&action);
-      if (out.empty() && run != nullptr && run->file == job_file && run->job) out = advice(scenario_, *run->job, cause);
+      if (out.empty() && run != nullptr && run->file == job_file && run->job) out = advice(scenario_, *run->job);
     });
     return out;
   }
@@ -238,7 +239,7 @@ class Run {
         judged.placements.placed.insert(key);
       else
         judged.placements.unplaced.push_back(
-            {key, fmt::format("the job in {} was never registered: {}{}", file, why, advice_for(file, why))});
+            {key, fmt::format("the job in {} was never registered: {}{}", file, why, advice_for(file))});
     }
     if (scenario_.workload && scenario_.workload->steps.high > 0) {
       if (watch_.jobs().has_seen_a_placement())
@@ -306,10 +307,13 @@ class Run {
       }
       if (const auto [rule, what] = failure_of_drivers(); what != nullptr) {
         result.violations.push_back({rule, world_.now(), *what});
+        if (result.violations.back().invariant == "EXPECT")
+          result.violations.back().expectation = expectations_.fallen_entry();
         return false;
       }
       if (!director_->scenario_error().empty()) {
         result.error = director_->scenario_error();
+        result.has_rejected_job = director_->has_rejected_job();
         return false;
       }
       if (options_.branch) offer_branch(result);
@@ -382,6 +386,8 @@ class Run {
     if (api_users_)
       if (auto violation = api_users_->judge()) result.violations.push_back(std::move(*violation));
     judge_placements(result);
+    if (auto violation = result.violations.empty() ? watch_.after_all() : std::nullopt)
+      result.violations.push_back(std::move(*violation));
   }
 
   // A generated job may fail and be replaced for ever, so that some work is pending at every moment. If nothing else
@@ -427,7 +433,8 @@ class Run {
     if (registers_ && scenario_.converges)
       if (auto unread = registers_->unread()) out.push_back({"HEAL", world_.now(), std::move(*unread)});
     if (!generated_.empty()) std::ranges::move(pending_work(), std::back_inserter(out));
-    for (std::string& missing : expectations_.missing()) out.push_back({"EXPECT", world_.now(), std::move(missing)});
+    for (auto& [entry, what] : expectations_.missing_entries())
+      out.push_back({.invariant = "EXPECT", .at = world_.now(), .what = std::move(what), .expectation = entry});
     return out;
   }
 

@@ -104,6 +104,7 @@ struct RunResult {
   Judgements judgements{};
   std::map<std::string, std::uint64_t> situations{};  // a small world's coverage
   VisitsByName visits{};
+  bool has_rejected_job = false;  // `error` is an agent's refusal of a job file
 
   /// No invariant failed, but a job was never placed, and the scenario did not expect that.
   bool unproven() const { return placements.unproven(); }

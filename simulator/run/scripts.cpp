@@ -73,6 +73,21 @@ void behave(io_sim::TaskLife& life, const generated::Behaviour& behaviour) {
   if (behaviour.never_healthy) life.healthy_for = core::Duration{};
 }
 
+io_sim::Page page_of(const SitePlan& site, const core::world::CallHttp& call, io_sim::TrueTime now) {
+  for (const SiteOutage& outage : site.outages) {
+    const io_sim::TrueTime begin = io_sim::TrueTime{} + outage.from;
+    if (now < begin || now >= begin + outage.length) continue;
+    io_sim::Page page{static_cast<std::uint16_t>(outage.status), "cannot serve " + call.url};
+    if (outage.status / 100 == 3) page.headers["location"] = "https://moved.example/";
+    if (outage.retry_after > Duration{})
+      page.headers["retry-after"] = std::to_string(outage.retry_after / std::chrono::seconds(1));
+    return page;
+  }
+  if (site.max_bytes > 0 && call.body.size() > site.max_bytes) return {413, "the request is too large"};
+  if (!site.refuses.empty() && call.body.contains(site.refuses)) return {400, "the request has a forbidden text"};
+  return {static_cast<std::uint16_t>(site.status), site.text};
+}
+
 }  // namespace
 
 Scripts::Scripts(Cluster& cluster, const Scenario& scenario, io_sim::Choices& choices)
@@ -90,7 +105,7 @@ Scripts::Scripts(Cluster& cluster, const Scenario& scenario, io_sim::Choices& ch
   world.script_site = [this](const core::world::CallHttp& call) -> std::optional<io_sim::Page> {
     const SitePlan* const site = best_match(scenario_.sites, {call.url});
     if (site == nullptr) return std::nullopt;
-    return io_sim::Page{static_cast<std::uint16_t>(site->status), site->text};
+    return page_of(*site, call, cluster_.world().now());
   };
 }
 
@@ -160,7 +175,7 @@ io_sim::FetchLife Scripts::life_of(NodeId node, const core::world::FetchArtifact
 io_sim::ImageLife Scripts::image(NodeId node, const std::string& name) {
   const ImagePlan* const plan = best_match(scenario_.images, image_spellings(name));
   if (plan == nullptr) return {.missing = scenario_.workload && name.contains(generated::missing_image)};
-  io_sim::ImageLife out{.missing = plan->missing, .present = plan->present};
+  io_sim::ImageLife out{.missing = plan->missing, .present = plan->present, .has_health_check = plan->health_check};
   if (plan->pulls_in) out.pulls_in = draw(chances_[node], *plan->pulls_in);
   return out;
 }

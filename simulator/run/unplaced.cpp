@@ -46,21 +46,22 @@ bool is_waiting(const model::Allocation& alloc) { return !alloc.terminal() && !h
 bool is_working(const model::Allocation& alloc) { return !alloc.terminal() && has_started_main_tasks(alloc); }
 
 // Explains why no node can run a system job's group, by scheduling the same group as a service.
-std::string failure_as_service(state::State scratch, const std::string& namespace_, const std::string& id,
-                               const std::string& group) {
+Hindrance failure_as_service(state::State scratch, const std::string& namespace_, const std::string& id,
+                             const std::string& group) {
   const auto stored = scratch.job(namespace_, id);
-  if (!stored || !wants_group(*stored, stored->find_group(group))) return "";
+  if (!stored || !wants_group(*stored, stored->find_group(group))) return {};
   state::RegisterJob trial{.job = *stored};
   trial.job.id += "/as-service";
   trial.job.type = "service";
   std::erase_if(trial.job.task_groups, [&](const model::TaskGroup& one) { return one.name != group; });
+  const model::Job trial_job = trial.job;
   model::Evaluation eval;
   eval.namespace_ = namespace_;
   eval.job_id = trial.job.id;
   eval.type = trial.job.type;
-  if (!scratch.apply(scratch.log_index() + 1, std::move(trial)).error.empty()) return "";
+  if (!scratch.apply(scratch.log_index() + 1, std::move(trial)).error.empty()) return {};
   const auto failed = core::scheduler::plan(scratch, eval, core::Rng(1), {}, {}).eval.failed_tg_allocs;
-  return failed.empty() ? "" : report::placement_failure_text(failed.begin()->second);
+  return failed.empty() ? Hindrance{} : hindrance_of_placement(&trial_job, group, failed.begin()->second);
 }
 
 // Placement counts for one task group, summed over all jobs of a family.
@@ -106,7 +107,7 @@ void UnplacedJobs::committed(const Commit& commit) {
     }
   } else if (const auto* report = core::base::get_if<state::UpdateAllocsFromClient>(commit.command)) {
     for (const model::Allocation& alloc : report->allocs)
-      if (const auto stored = unstarted_ == 0 ? nullptr : commit.sight.state.alloc(alloc.id)) reported(region, *stored);
+      if (const auto stored = unstarted_ == 0 ? nullptr : commit.sight.state.alloc(alloc.id)) reported(region, stored);
   } else if (const auto* update = core::base::get_if<state::UpdateEvals>(commit.command)) {
     for (const model::Evaluation& eval : update->evals)
       evaluated({region, eval.namespace_, eval.job_id}, eval, commit.sight.state);
@@ -139,7 +140,7 @@ void UnplacedJobs::evaluated(const Name& name, const model::Evaluation& eval, co
     return;
   }
   for (const auto& [group, metric] : eval.failed_tg_allocs)
-    job.groups[group].failure = report::placement_failure_text(metric);
+    job.groups[group].failure = hindrance_of_placement(state.job(name.namespace_, name.id).get(), group, metric);
   if (!eval.terminal()) return;
   job.last_evaluation = core::describe::text_of(eval.status);
   if (!eval.status_description.empty()) job.last_evaluation += fmt::format(" ({})", eval.status_description);
@@ -147,17 +148,17 @@ void UnplacedJobs::evaluated(const Name& name, const model::Evaluation& eval, co
   if (const auto stored = state.job(name.namespace_, name.id); stored && !stored->stop) job.evaluated_on = state;
 }
 
-void UnplacedJobs::reported(std::size_t region, const model::Allocation& alloc) {
-  const auto job = jobs_.find({region, alloc.namespace_, alloc.job_id});
+void UnplacedJobs::reported(std::size_t region, const state::Ref<model::Allocation>& alloc) {
+  const auto job = jobs_.find({region, alloc->namespace_, alloc->job_id});
   if (job == jobs_.end()) return;
-  const auto found = job->second.groups.find(alloc.task_group);
+  const auto found = job->second.groups.find(alloc->task_group);
   if (found == job->second.groups.end() || !found->second.placed || found->second.started) return;
   Group& group = found->second;
-  group.started = has_started_main_tasks(alloc);
+  group.started = has_started_main_tasks(*alloc);
   if (group.started)
     --unstarted_;
-  else if (std::string trouble = task_trouble(alloc); !trouble.empty())
-    group.trouble = std::move(trouble);
+  else if (std::string trouble = task_trouble(*alloc); !trouble.empty())
+    group.trouble = {std::move(trouble), {.alloc = alloc}};
 }
 
 std::string UnplacedJobs::family_of(const model::Job& job) const {
@@ -181,20 +182,21 @@ UnplacedJobs::Outcome UnplacedJobs::outcome_of_placed(const state::State& now, c
   const auto job = now.job(name.namespace_, name.id);
   const bool is_wanted = job && wants_group(*job, job->find_group(group_name));
   if (!group.started && !(job && has_allocation(now, *job, group_name, has_started_main_tasks))) {
-    std::string why = is_wanted ? group_trouble(now, *job, group_name) : "";
-    if (!group.trouble.empty() && (why.empty() || !has_allocation(now, *job, group_name, is_waiting)))
+    Hindrance why = is_wanted ? hindrance_of_tasks(now, *job, group_name) : Hindrance{};
+    if (!group.trouble.text.empty() && (why.text.empty() || !has_allocation(now, *job, group_name, is_waiting)))
       why = group.trouble;
-    if (why.empty() && !is_wanted) return {};
-    return {never_started, why.empty() ? "no client reported a start" : why,
-            is_wanted && has_allocation(now, *job, group_name, is_waiting)};
+    if (why.text.empty() && !is_wanted) return {};
+    if (why.text.empty()) why.text = "no client reported a start";
+    return {never_started, why, is_wanted && has_allocation(now, *job, group_name, is_waiting)};
   }
   if (!is_wanted || job->type != "system" || !scenario_.converges || scenario_.liveness) return {};
-  const std::string trouble = group_trouble(now, *job, group_name);
+  const Hindrance trouble = hindrance_of_tasks(now, *job, group_name);
   const auto deployment = now.latest_deployment(name.namespace_, name.id);
   if (deployment && deployment->status == model::DeploymentStatus::failed && deployment->job_version == job->version)
-    return {deployment_failed, deployment->status_description + (trouble.empty() ? "" : "; " + trouble)};
+    return {deployment_failed,
+            {deployment->status_description + (trouble.text.empty() ? "" : "; " + trouble.text), trouble.symptoms}};
   const bool waits = has_allocation(now, *job, group_name, is_waiting);
-  if (trouble.empty() || (!waits && has_allocation(now, *job, group_name, is_working))) return {};
+  if (trouble.text.empty() || (!waits && has_allocation(now, *job, group_name, is_working))) return {};
   return {ended_badly, trouble, waits};
 }
 
@@ -208,11 +210,11 @@ UnplacedJobs::Outcome UnplacedJobs::outcome_of(const Name& name, const Parent& p
   if (has_child) return {};
   if (parent.job.is_parameterized())
     return {never_launched,
-            fmt::format("it is parameterized; add `operator: job dispatch {}` to the timeline", name.id)};
+            {fmt::format("it is parameterized; add `operator: job dispatch {}` to the timeline", name.id)}};
   const auto stored = now.job(name.namespace_, name.id);
   return {never_launched,
-          fmt::format("it is periodic; add `operator: job periodic force {}` to the timeline, or set a later `until`",
-                      name.id),
+          {fmt::format("it is periodic; add `operator: job periodic force {}` to the timeline, or set a later `until`",
+                       name.id)},
           stored && !stored->stop && parent.job.periodic->enabled};
 }
 
@@ -229,13 +231,13 @@ std::map<std::string, UnplacedJobs::Outcome> UnplacedJobs::outcome_of(const Name
     }
     if (group.removed && any_placed) continue;
     // A system job records placement failures only at registration, and nodes may have joined since.
-    std::string why =
-        job.evaluated_on ? failure_as_service(*job.evaluated_on, name.namespace_, name.id, group_name) : "";
-    if (why.empty()) why = group.failure;
-    if (why.empty() && stored && wants_group(*stored, stored->find_group(group_name)))
-      why = job.last_evaluation.empty() ? "none of its evaluations finished"
-                                        : "its last evaluation placed nothing and is " + job.last_evaluation;
-    if (!why.empty()) out[group_name] = {never_placed, std::move(why)};
+    Hindrance why =
+        job.evaluated_on ? failure_as_service(*job.evaluated_on, name.namespace_, name.id, group_name) : Hindrance{};
+    if (why.text.empty()) why = group.failure;
+    if (why.text.empty() && stored && wants_group(*stored, stored->find_group(group_name)))
+      why.text = job.last_evaluation.empty() ? "none of its evaluations finished"
+                                             : "its last evaluation placed nothing and is " + job.last_evaluation;
+    if (!why.text.empty()) out[group_name] = {never_placed, std::move(why)};
   }
   return out;
 }
@@ -257,8 +259,9 @@ bool UnplacedJobs::is_expected(const Name& name, const std::string& family, cons
   });
 }
 
-std::string UnplacedJobs::advice_for(const Name& name, const std::string& cause) const {
-  if (const auto stored = state_of(name.region).job(name.namespace_, name.id)) return advice(scenario_, *stored, cause);
+std::string UnplacedJobs::advice_for(const Name& name, const Symptoms& symptoms) const {
+  if (const auto stored = state_of(name.region).job(name.namespace_, name.id))
+    return advice(scenario_, *stored, symptoms);
   return "";
 }
 
@@ -274,7 +277,7 @@ UnplacedJobs::Judged UnplacedJobs::judge(bool advises) const {
     into.expected += expected ? 1 : 0;
     if (!into.what.empty()) return;
     into.what = outcome.what;
-    into.why = outcome.why + (advises && !expected ? advice_for(name, outcome.why) : "");
+    into.why = outcome.why.text + (advises && !expected ? advice_for(name, outcome.why.symptoms) : "");
   };
   for (const auto& [name, job] : jobs_) {
     const auto groups = outcome_of(name, job);

@@ -22,6 +22,7 @@
 
 #include "simulator/rules/checker.hpp"
 #include "simulator/rules/cluster/placements.hpp"
+#include "simulator/run/hindrance.hpp"
 #include "simulator/scenario/scenario.hpp"
 
 namespace simulator::checkers {
@@ -55,9 +56,9 @@ class UnplacedJobs {
   struct Group {
     bool placed = false;
     bool removed = false;  // the job's latest version has no group of this name
-    std::string failure;   // reason from the last evaluation that failed to place the group
+    Hindrance failure;     // reason from the last evaluation that failed to place the group
     bool started = false;  // all main tasks of some allocation have started
-    std::string trouble;   // what a client last reported against that
+    Hindrance trouble;     // what a client last reported against that
   };
   struct Job {
     std::string family;                   // the job's own ID if it is not in a family
@@ -75,13 +76,13 @@ class UnplacedJobs {
   /// Why a group proves nothing. `what` is empty if it does.
   struct Outcome {
     std::string what;  // "was never placed"
-    std::string why;
+    Hindrance why;
     bool may_change = false;  // by waiting
   };
 
   void registered(std::size_t region, const core::model::Job& job);
   void evaluated(const Name& name, const core::model::Evaluation& eval, const core::state::State& state);
-  void reported(std::size_t region, const core::model::Allocation& alloc);
+  void reported(std::size_t region, const core::state::Ref<core::model::Allocation>& alloc);
   std::string family_of(const core::model::Job& job) const;
   core::state::State state_of(std::size_t region) const;
   /// Omits the groups that the rules at the top of this file exclude.
@@ -91,7 +92,7 @@ class UnplacedJobs {
   Outcome outcome_of(const Name& name, const Parent& parent) const;
   bool names(const JobAtTheEnd& expectation, const Name& name, const std::string& family) const;
   bool is_expected(const Name& name, const std::string& family, const Outcome& outcome) const;
-  std::string advice_for(const Name& name, const std::string& cause) const;
+  std::string advice_for(const Name& name, const Symptoms& symptoms) const;
   /// Without `advises`, the texts do not name scenario keys, which takes time.
   Judged judge(bool advises) const;
 

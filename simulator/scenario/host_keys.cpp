@@ -49,9 +49,10 @@ void check_image(ImagePlan& image, const yaml::Value& value, Reading& reading) {
     reading.fail(place_of(value, "pulls_in"), "both \"pulls_in\" and \"missing\"", "only one of them");
 }
 
-void check_site(SitePlan& site, const yaml::Value& value, Reading& reading) {
-  if (site.status < 100 || site.status > 599)
-    reading.fail(place_of(value, "status"), std::to_string(site.status), "an HTTP status, from 100 to 599");
+template <class Plan>
+void check_status(Plan& plan, const yaml::Value& value, Reading& reading) {
+  if (plan.status < 100 || plan.status > 599)
+    reading.fail(place_of(value, "status"), std::to_string(plan.status), "an HTTP status, from 100 to 599");
 }
 
 void check_trouble(ServiceTrouble& trouble, const yaml::Value& value, Reading& reading) {
@@ -152,6 +153,7 @@ void describe(Keys<ImagePlan>& keys) {
       .key("pulls_in", &ImagePlan::pulls_in, "how long a pull takes (default: 2s)")
       .key("missing", &ImagePlan::missing, "the image is not in the registry")
       .key("present", &ImagePlan::present, "the image is already present on all hosts")
+      .key("health_check", &ImagePlan::health_check, "the image has a health check, which fails with the task's checks")
       .check(check_image);
 }
 
@@ -161,11 +163,24 @@ void describe(Keys<ArtifactPlan>& keys) {
       .key("error", &ArtifactPlan::error, "error that every download fails with, such as a checksum mismatch");
 }
 
+void describe(Keys<SiteOutage>& keys) {
+  keys.named("the outage of a page")
+      .key("from", &SiteOutage::from, "when it begins")
+      .key("for", &SiteOutage::length, "how long it lasts")
+      .required()
+      .key("status", &SiteOutage::status, "HTTP status of all responses, such as 301 or 429 (default: 503)")
+      .key("retry_after", &SiteOutage::retry_after, "delay that the responses ask for in Retry-After")
+      .check(check_status<SiteOutage>);
+}
+
 void describe(Keys<SitePlan>& keys) {
   keys.named("the page")
       .key("status", &SitePlan::status, "HTTP status of the response (default: 200)")
       .key("text", &SitePlan::text, "response body")
-      .check(check_site);
+      .key("max_bytes", &SitePlan::max_bytes, "requests with a larger body get status 413")
+      .key("refuses", &SitePlan::refuses, "requests whose body contains this text get status 400")
+      .key("outages", &SitePlan::outages, "times during which all requests get another status")
+      .check(check_status<SitePlan>);
 }
 
 void describe(Keys<Reboot>& keys) {

@@ -12,6 +12,7 @@ void describe(Keys<CallPlan>& keys);
 void describe(Keys<OutsidePlan>& keys);
 void describe(Keys<ImagePlan>& keys);
 void describe(Keys<ArtifactPlan>& keys);
+void describe(Keys<SiteOutage>& keys);
 void describe(Keys<SitePlan>& keys);
 
 void describe(Keys<Reboot>& keys);

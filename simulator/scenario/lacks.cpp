@@ -7,6 +7,10 @@
 #include "agent/cli/json.hpp"
 #include "agent/config/merge.hpp"
 #include "core/base/glob.hpp"
+#include "core/model/event_details.hpp"
+#include "core/model/event_reason.hpp"
+#include "core/scheduler/device_requests.hpp"
+#include "core/scheduler/metric_keys.hpp"
 #include "simulator/scenario/known_jobs.hpp"
 #include "simulator/scenario/needs/client_settings.hpp"
 #include "simulator/scenario/needs/job_traits.hpp"
@@ -19,20 +23,51 @@ namespace {
 namespace model = core::model;
 using agent::cli::Json;
 
-// What only a run shows, by the words of the scheduler or client.
-constexpr std::pair<std::string_view, std::string_view> keys_by_cause[] = {
-    {"Dimension \"memory\"", "a larger `memory_mb` in `machine`, or more `clients`"},
-    {"Dimension \"cpu\"", "a larger `cpu_mhz` in `machine`, or more `clients`"},
-    {"Dimension \"cores\"", "more `cores` in `machine`, or more `clients`"},
-    {"Dimension \"disk\"", "a larger `disk_mb` in `machine`, or more `clients`"},
-    {"missing devices",
-     "`devices: {VENDOR/TYPE/MODEL: {count: 1}}` in `machine`, with the attributes that the job asks for"},
-    {"Dimension \"devices", "a larger `count` of `devices` in `machine`, or more `clients`"},
-    {"port collision", "more `clients`"},
-    {"Constraint \"distinct_", "more `clients`"},
-    {"missing CSI volume", "a job for the CSI plugin, and `operator: volume create FILE` in the timeline"},
-    {"Missing: file(", "`files` for the source in `artifacts`, or `writes` in `tasks`"},
-    {"function is disabled", "`template: {function_denylist: []}` in `config`"}};
+// Returns the scenario key that removes an obstacle which the scheduler has counted, or an empty string.
+std::string_view key_against(std::string_view obstacle) {
+  namespace scheduler = core::scheduler;
+  namespace key = scheduler::metric_key;
+  if (obstacle == "memory") return "a larger `memory_mb` in `machine`, or more `clients`";
+  if (obstacle == "cpu") return "a larger `cpu_mhz` in `machine`, or more `clients`";
+  if (obstacle == "cores") return "more `cores` in `machine`, or more `clients`";
+  if (obstacle == "disk") return "a larger `disk_mb` in `machine`, or more `clients`";
+  if (obstacle == scheduler::missing_devices)
+    return "`devices: {VENDOR/TYPE/MODEL: {count: 1}}` in `machine`, with the attributes that the job asks for";
+  if (obstacle == scheduler::devices_in_use) return "a larger `count` of `devices` in `machine`, or more `clients`";
+  if (key::static_port.matches(obstacle) || obstacle == key::distinct_hosts || key::distinct_property.matches(obstacle))
+    return "more `clients`";
+  if (key::missing_csi_volume.matches(obstacle))
+    return "a job for the CSI plugin, and `operator: volume create FILE` in the timeline";
+  return "";
+}
+
+template <class Predicate>
+bool any_task(const Symptoms& symptoms, Predicate fits) {
+  if (symptoms.alloc == nullptr || symptoms.alloc->job == nullptr) return false;
+  const model::TaskGroup* const group = symptoms.alloc->job->find_group(symptoms.alloc->task_group);
+  return group != nullptr && std::ranges::any_of(symptoms.alloc->task_states, [&](const auto& entry) {
+           const model::Task* const task = group->find_task(entry.first);
+           return task != nullptr && fits(*task, entry.second);
+         });
+}
+
+bool has_failed_template(const model::Task&, const model::TaskState& state) {
+  return std::ranges::any_of(state.events, [](const model::TaskEvent& event) {
+    return model::event_reason(event.display_message) == model::EventReason::template_failed;
+  });
+}
+
+bool waits_for_file(const model::Task&, const model::TaskState& state) {
+  if (state.events.empty()) return false;
+  const auto& details = state.events.back().details;
+  const auto inputs = details.find(model::event_detail::missing);
+  return inputs != details.end() && inputs->second.starts_with("file(");
+}
+
+bool is_running_prestart(const model::Task& task, const model::TaskState& state) {
+  return task.lifecycle && task.lifecycle->hook == "prestart" && !task.lifecycle->sidecar &&
+         state.state == model::TaskRunState::running;
+}
 
 // Whether settings have what `wanted` asks for. Only switches are compared, because other values are made up.
 bool has_settings(const Json& said, const Json& wanted) {
@@ -45,8 +80,8 @@ bool has_settings(const Json& said, const Json& wanted) {
 // Compares the scenario with the one that `nomad-sim try` derives for the job.
 class Lacks {
  public:
-  Lacks(const Scenario& scenario, const model::Job& job, std::string_view cause)
-      : scenario_(scenario), cluster_(scenario.cluster), job_(job), cause_(cause), clients_(cluster_.clients) {
+  Lacks(const Scenario& scenario, const model::Job& job, const Symptoms& symptoms)
+      : scenario_(scenario), cluster_(scenario.cluster), job_(job), symptoms_(symptoms), clients_(cluster_.clients) {
     std::erase_if(clients_, [](const NodeGroup& group) { return group.count.high == 0; });
     for (const auto& [name, node] : cluster_.nodes) clients_.emplace_back().config = node.config;
     if (job_.namespace_.empty()) job_.namespace_ = "default";
@@ -63,15 +98,18 @@ class Lacks {
       for (const model::Constraint& one : trial::constraints_of(job_, group)) of_constraint(one);
       for (const model::Task& task : group.tasks) of_task(task);
     }
-    for (const auto& [words, key] : keys_by_cause)
-      if (cause_.contains(words)) add(key);
-    if (cause_.contains("prestart task has not ended") && found_.empty()) add("a longer `settle`");
+    for (const model::AllocMetric& metric : symptoms_.placements) {
+      for (const auto& [obstacle, nodes] : metric.dimension_exhausted) add(key_against(obstacle));
+      for (const auto& [obstacle, nodes] : metric.constraint_filtered) add(key_against(obstacle));
+    }
+    if (any_task(symptoms_, waits_for_file)) add("`files` for the source in `artifacts`, or `writes` in `tasks`");
+    if (any_task(symptoms_, is_running_prestart) && found_.empty()) add("a longer `settle`");
     return std::move(found_);
   }
 
  private:
   void add(std::string_view key) {
-    if (std::ranges::count(found_, key) == 0) found_.emplace_back(key);
+    if (!key.empty() && std::ranges::count(found_, key) == 0) found_.emplace_back(key);
   }
   void need_client(const auto& has, const std::string& key) {
     if (std::ranges::none_of(clients_, has)) add(key);
@@ -134,8 +172,8 @@ class Lacks {
     compare("variables", scenario_.variables, "var put");
     compare("consul_keys", scenario_.consul_keys, "consul_key");
     // A template that fails may have read a field that a secret does not have.
-    compare("vault_secrets", cause_.contains("Template failed") ? Scenario{}.vault_secrets : scenario_.vault_secrets,
-            "vault");
+    compare("vault_secrets",
+            any_task(symptoms_, has_failed_template) ? Scenario{}.vault_secrets : scenario_.vault_secrets, "vault");
   }
 
   void of_job() {
@@ -163,7 +201,9 @@ class Lacks {
     const bool is_equality =
         (one.operand.empty() || one.operand == "=" || one.operand == "==" || one.operand == "is") &&
         !one.r_target.contains("${");
-    const bool has_failed = cause_.contains("Constraint \"" + one.l_target);
+    const bool has_failed = std::ranges::any_of(symptoms_.placements, [&](const model::AllocMetric& metric) {
+      return metric.constraint_filtered.contains(fmt::format("{} {} {}", one.l_target, one.operand, one.r_target));
+    });
     if (!is_equality && !has_failed) return;
     const std::string value = is_equality ? one.r_target : "VALUE";
     const std::string meta = trial::key_in(one.l_target, "meta");
@@ -209,15 +249,19 @@ class Lacks {
   const Scenario& scenario_;
   const ClusterPlan& cluster_;
   model::Job job_;
-  std::string_view cause_;
+  const Symptoms& symptoms_;
   std::vector<NodeGroup> clients_;  // also one for each node with its own settings
   std::vector<std::string> found_;
 };
 
 }  // namespace
 
-std::string advice(const Scenario& scenario, const core::model::Job& job, std::string_view cause) {
-  const std::vector<std::string> keys = Lacks(scenario, job, cause).find();
+std::string advice(const Scenario& scenario, const core::model::Job& job, std::string_view) {
+  return advice(scenario, job);
+}
+
+std::string advice(const Scenario& scenario, const core::model::Job& job, const Symptoms& symptoms) {
+  const std::vector<std::string> keys = Lacks(scenario, job, symptoms).find();
   return keys.empty() ? "" : fmt::format(". The scenario may need: {}", fmt::join(keys, "; "));
 }
 

@@ -395,7 +395,8 @@ void describe(Keys<Scenario>& keys) {
            "container image settings, by name or pattern; unlisted images can also be pulled")
       .key("artifacts", &Scenario::artifacts,
            "artifact contents, by source or pattern; an unlisted artifact contains one file")
-      .key("sites", &Scenario::sites, "HTTP responses of identity providers and cloud services, by URL or pattern")
+      .key("sites", &Scenario::sites,
+           "HTTP responses of identity providers, cloud services and webhooks, by URL or pattern")
       .key("consul_keys", &Scenario::consul_keys, fields_shape, "initial contents of the Consul KV store")
       .key("vault_secrets", &Scenario::vault_secrets, fields_by_path_shape,
            "the fields of Vault's secrets, by path; other paths of a KV mount do not exist")

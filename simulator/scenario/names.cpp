@@ -202,9 +202,8 @@ class Names {
     };
     if (draws_cluster(scenario_) || known.empty() || job.datacenters.empty() || std::ranges::any_of(known, fits))
       return;
-    reading_.fail(
-        run.place, fmt::format("\"{}\", a job for {}", run.file, fmt::join(job.datacenters, ", ")),
-        "a datacenter that has clients: " + one_of({known.begin(), known.end()}) + advice(scenario_, job, ""));
+    reading_.fail(run.place, fmt::format("\"{}\", a job for {}", run.file, fmt::join(job.datacenters, ", ")),
+                  "a datacenter that has clients: " + one_of({known.begin(), known.end()}) + advice(scenario_, job));
   }
 
   // The job's region must be there unless the scenario names another.
@@ -214,7 +213,7 @@ class Names {
     if (run.region.empty() && !job->region.empty() && !regions_.contains(job->region))
       reading_.fail(run.place, fmt::format("\"{}\", a job for region \"{}\"", run.file, job->region),
                     "a region that has servers: " + one_of({regions_.begin(), regions_.end()}) +
-                        ", set in the job file or with \"region:\"" + advice(scenario_, *job, ""));
+                        ", set in the job file or with \"region:\"" + advice(scenario_, *job));
     check_datacenters(run, *job);
   }
 

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "io-sim/outside/services.hpp"
 #include "simulator/scenario/values.hpp"
@@ -32,6 +33,7 @@ struct ImagePlan {
   std::optional<Span> pulls_in;
   bool missing = false;
   bool present = false;
+  bool health_check = false;
 };
 
 struct ArtifactPlan {
@@ -39,9 +41,20 @@ struct ArtifactPlan {
   std::string error;
 };
 
+/// A time during which a site answers every request with another status.
+struct SiteOutage {
+  Duration from{};
+  Duration length{};
+  std::uint32_t status = 503;
+  Duration retry_after{};
+};
+
 struct SitePlan {
   std::uint32_t status = 200;
   std::string text;
+  std::uint32_t max_bytes = 0;  // of a request's body; 0 means no limit
+  std::string refuses{};        // a text that no request's body may contain
+  std::vector<SiteOutage> outages{};
 };
 
 }  // namespace simulator

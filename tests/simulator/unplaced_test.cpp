@@ -58,7 +58,7 @@ testing::AssertionResult ends(const Output& run, int code, const std::string& pa
 }
 
 const std::string run_picky = "{at: 32s, run: picky.nomad}";
-const std::string not_windows = R"(Constraint "${attr.kernel.name} = windows": 2 nodes excluded by filter)";
+const std::string not_windows = R"(the constraint "${attr.kernel.name} = windows" is not met on 2 nodes)";
 
 TEST_F(Unproven, TheVerdictNamesTheJobAndTheReason) {
   const Output run = with(run_picky, "", "--quiet --json a.json --junit a.xml --html a.html");
@@ -71,11 +71,12 @@ TEST_F(Unproven, TheVerdictNamesTheJobAndTheReason) {
   EXPECT_TRUE(says(file("a.html"), R"("verdict":"unproven")"));
 }
 
-TEST_F(Unproven, HasTheReasonsOfJobStatus) {
+TEST_F(Unproven, HasTheCausesOfTheDiagnosis) {
   EXPECT_TRUE(ends(with("{at: 32s, run: plain.nomad, memory_mb: 90000}"), 4,
-                   R"(never placed: Resources exhausted on 2 nodes; Dimension "memory" exhausted on 2 nodes)"));
+                   "never placed: there is not enough free memory (90000 MiB needed) on 2 nodes. The scenario may "
+                   "need: a larger `memory_mb`"));
   EXPECT_TRUE(ends(sim("cluster: {servers: 1}\nuntil: 10s\ntimeline: [{at: 5s, run: plain.nomad}]\n"), 4,
-                   "job plain was never placed: No nodes were eligible for evaluation"));
+                   "job plain was never placed: no node is ready and eligible in node pool"));
 }
 
 TEST_F(Unproven, ASystemJobHasAReasonThoughItsEvaluationHasNone) {

@@ -78,12 +78,17 @@ void Expectations::is_due(std::size_t number) {
   const auto& eventually = core::base::get<Eventually>(scenario_.expect[number].what);
   look_at(scenario_.expect[number], progress_[number]);
   if (progress_[number].due)
-    fall(fmt::format("{}: condition not met within {}: {}", scenario_.line_of(scenario_.expect[number].place),
-                     seconds_text(eventually.within), shown(eventually.condition, progress_[number])));
+    fall(scenario_.expect[number], fmt::format("condition not met within {}: {}", seconds_text(eventually.within),
+                                               shown(eventually.condition, progress_[number])));
 }
 
 void Expectations::fall(std::string what) {
   if (!fallen_) fallen_ = std::move(what);
+}
+
+void Expectations::fall(const Expectation& expectation, const std::string& what) {
+  if (!fallen_) fallen_entry_ = static_cast<std::size_t>(&expectation - scenario_.expect.data());
+  fall(fmt::format("{}: {}", scenario_.line_of(expectation.place), what));
 }
 
 void Expectations::read(NodeId node, const core::world::Logged& logged) {
@@ -97,7 +102,7 @@ void Expectations::read(NodeId node, const core::world::Logged& logged) {
     const auto* const quiet = core::base::get_if<NoWarning>(&expectation.what);
     if (quiet != nullptr && logged.level >= core::world::LogLevel::warn && within(quiet->from, quiet->to) &&
         std::ranges::none_of(quiet->except, is_in_line))
-      fall(fmt::format("{}: {} logs \"{}\"", scenario_.line_of(expectation.place), cluster_.name(node), line));
+      fall(expectation, fmt::format("{} logs \"{}\"", cluster_.name(node), line));
   }
 }
 
@@ -127,15 +132,15 @@ void Expectations::look_at(const Expectation& expectation, Progress& progress) {
           if (!within(one.from, one.to)) return;
           const auto now = holds_now(one.condition, progress);
           if (now && *now != wanted)
-            fall(fmt::format("{}: {}: {}", scenario_.line_of(expectation.place),
-                             wanted ? "`always` condition was false" : "`never` condition was true",
+            fall(expectation,
+                 fmt::format("{}: {}", wanted ? "`always` condition was false" : "`never` condition was true",
                              shown(one.condition, progress)));
         } else if constexpr (std::same_as<T, Eventually>) {
           if (progress.due && holds_now(one.condition, progress).value_or(false)) progress.due.reset();
         } else if constexpr (std::same_as<T, CountOf>) {
           if (progress.counts[0] > one.is.high)
-            fall(fmt::format("{}: {} happened {} times, expected at most {}", scenario_.line_of(expectation.place),
-                             happening_text(one.happening), progress.counts[0], one.is.high));
+            fall(expectation, fmt::format("{} happened {} times, expected at most {}", happening_text(one.happening),
+                                          progress.counts[0], one.is.high));
         }
       },
       expectation.what);
@@ -217,8 +222,14 @@ std::optional<std::string> Expectations::wrong_at_the_end(const Expectation& exp
 
 std::vector<std::string> Expectations::missing() const {
   std::vector<std::string> out;
+  for (auto& [entry, what] : missing_entries()) out.push_back(std::move(what));
+  return out;
+}
+
+std::map<std::size_t, std::string> Expectations::missing_entries() const {
+  std::map<std::size_t, std::string> out;
   for (std::size_t i = 0; i < scenario_.expect.size(); ++i)
-    if (auto wrong = wrong_at_the_end(scenario_.expect[i], progress_[i])) out.push_back(std::move(*wrong));
+    if (auto wrong = wrong_at_the_end(scenario_.expect[i], progress_[i])) out[i] = std::move(*wrong);
   return out;
 }
 

@@ -20,12 +20,16 @@ class Expectations final : public io_sim::Watcher {
 
   /// The first that fell for good: always, never, a count that is exceeded, a time that is over.
   const std::optional<std::string>& fallen() const { return fallen_; }
+  /// The index of that entry in the scenario's `expect`. Empty if something else fell.
+  std::optional<std::size_t> fallen_entry() const { return fallen_entry_; }
   /// Something else that must hold did not, such as an operator's command.
   void fall(std::string what);
   /// Names what the visitors have seen so far, which must outlive this object.
   void set_visits(const VisitsByName& visits) { visits_ = &visits; }
   /// What does not hold at the end, or not yet.
   std::vector<std::string> missing() const;
+  /// The same, by the index of each entry.
+  std::map<std::size_t, std::string> missing_entries() const;
 
  private:
   // Of one expectation.
@@ -35,6 +39,7 @@ class Expectations final : public io_sim::Watcher {
     bool is_logged = false;             // logs
   };
 
+  void fall(const Expectation& expectation, const std::string& what);
   bool is_wanted(const Expectation& expectation) const;
   /// Nothing: nobody knows just now.
   std::optional<bool> holds_now(const Condition& condition, const Progress& progress) const;
@@ -52,6 +57,7 @@ class Expectations final : public io_sim::Watcher {
   const Scenario& scenario_;
   std::vector<Progress> progress_;  // by expectation
   std::optional<std::string> fallen_;
+  std::optional<std::size_t> fallen_entry_;
   TrueTime looked_;
   std::vector<core::state::State> known_;  // by region: the newest state that a server has had
   bool looks_ = false;                     // something has to be looked at while it runs

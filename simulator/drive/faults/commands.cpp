@@ -17,6 +17,20 @@ namespace {
 
 constexpr int exit_not_placed = 2;  // exit code of `job run` and similar commands when allocations could not be placed
 
+// What kept the servers of the node's region from placing the job.
+Symptoms failed_placement(const Cluster& cluster, NodeId node, const core::model::Job& job) {
+  Symptoms out;
+  const auto leader = cluster.established_leader(cluster.region_of(node));
+  if (!leader) return out;
+  cluster.server(*leader)->state().evals_of_job(job.namespace_.empty() ? "default" : job.namespace_, job.id,
+                                                [&](const auto& eval) {
+                                                  for (const auto& [group, metric] : eval->failed_tg_allocs)
+                                                    out.placements.push_back(metric);
+                                                  return true;
+                                                });
+  return out;
+}
+
 }  // namespace
 
 void Director::act(const Doing&, const OperatorCommand& command) {
@@ -63,7 +77,8 @@ void Director::judge(const OperatorCommand& command, const Typed& typed, const C
                                                !excused("a fault", faults_excuse(typed, ended.exit))) {
     failed_command_ = fmt::format("{}: {}, run on {}; no fault explains the failure", scenario_.line_of(command.place),
                                   text, cluster_.name(typed.at));
-    if (command.job) *failed_command_ += advice(scenario_, *command.job, ended.output + ended.errors);
+    if (command.job)
+      *failed_command_ += advice(scenario_, *command.job, failed_placement(cluster_, typed.at, *command.job));
   }
 }
 

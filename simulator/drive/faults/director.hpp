@@ -56,6 +56,8 @@ class Director {
   const std::vector<Operation>& carried_out() const { return carried_out_; }
   /// What is wrong with a job file that an agent would not take: the scenario's fault.
   const std::string& scenario_error() const { return scenario_error_; }
+  /// Whether that error is an agent's refusal of a job file.
+  bool has_rejected_job() const { return has_rejected_job_; }
   /// The job files that were run, each with the reason why no server has accepted it; empty once one has.
   const std::map<std::string, std::string>& submitted_files() const { return submitted_; }
   /// What an operator's command answered that a healthy cluster should have carried out.
@@ -273,6 +275,7 @@ class Director {
   std::map<std::string, std::string> submitted_;
   std::set<NodeId> engines_down_;
   std::string scenario_error_;
+  bool has_rejected_job_ = false;
   std::optional<std::string> failed_command_;
   std::vector<TrueTime> typed_;                        // when those commands were that have not ended
   std::deque<Content> contents_;                       // namespaces and variables that are not written yet

@@ -73,7 +73,8 @@ void Director::act(const Doing&, const RunJob& run) {
 void Director::refuse(const RunJob& run, const std::string& why) {
   scenario_error_ = fmt::format("{}:{}: the agent rejected the job \"{}\": {}", scenario_.line_of(run.place),
                                 run.place.column, run.file, why.substr(0, why.find_last_not_of('\n') + 1));
-  if (run.job) scenario_error_ += advice(scenario_, *run.job, why);
+  if (run.job) scenario_error_ += advice(scenario_, *run.job);
+  has_rejected_job_ = true;
 }
 
 void Director::register_job(const RunJob& run, const std::string& body) {

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <span>
 
 #include <fmt/format.h>
 #include <boost/json/parse.hpp>
 
+#include "core/base/text.hpp"
 #include "core/describe/json.hpp"
 #include "core/state/runs.hpp"
 #include "simulator/drive/generated/behaviour.hpp"
@@ -78,7 +78,7 @@ std::int64_t release_of(const Scene& scene, const std::string& id) {
   if (file == scene.desk.files.end()) return 0;
   const json::value* const meta = file->second.if_contains("Meta");
   const json::value* const release = meta != nullptr ? meta->as_object().if_contains("release") : nullptr;
-  return release != nullptr ? std::strtol(release->as_string().c_str(), nullptr, 10) : 0;
+  return release != nullptr ? core::base::parse_number<std::int64_t>(release->as_string()).value_or(0) : 0;
 }
 
 json::object shop_job(Dice& dice) {

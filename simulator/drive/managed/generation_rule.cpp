@@ -1,6 +1,7 @@
 #include "simulator/drive/managed/generation_rule.hpp"
 
 #include <fmt/format.h>
+#include "core/base/text.hpp"
 #include "core/trust/authority.hpp"
 #include "core/trust/generation.hpp"
 #include "simulator/rules/judging.hpp"
@@ -28,7 +29,7 @@ GenerationRule::GenerationRule(ManagedScene& scene) : scene_(scene), agents_(sce
 std::uint64_t GenerationRule::newest_met(NodeId node) const {
   if (agents_[node].life == scene_.world.life(node)) return agents_[node].newest;
   const auto& labels = scene_.world.disk(node).labels;
-  return labels.contains(met_label) ? std::stoull(labels.at(met_label)) : 0;
+  return labels.contains(met_label) ? core::base::parse_number<std::uint64_t>(labels.at(met_label)).value() : 0;
 }
 
 std::optional<GenerationRule::Generation> GenerationRule::generation_of_state(NodeId node) const {

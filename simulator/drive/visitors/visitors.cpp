@@ -91,6 +91,7 @@ void Visitors::report(const Plans::value_type& visitor, const checkers::VisitedS
   bool& is_counted = ways_.at({name, service.namespace_, service.name}).is_counted;
   is_counted = plan.from ? at >= *plan.from : is_counted || is_served;
   if (!is_counted) return;
+  if (!failed.empty() && on_failure) on_failure({name, service, visit.node, plan.every});
   const auto part_of_round = [&](double share) {
     return std::chrono::round<core::Duration>(plan.every * (visit.weight * share));
   };

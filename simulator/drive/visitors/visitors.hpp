@@ -13,6 +13,7 @@
 #include <string>
 
 #include "simulator/drive/visitors/way.hpp"
+#include "simulator/rules/checker.hpp"
 #include "simulator/rules/coverage/coverage.hpp"
 
 namespace simulator {
@@ -30,6 +31,8 @@ class Visitors final : public io_sim::Watcher {
   const coverage::Coverage& coverage() const { return coverage_; }
   /// Describes the first request that has broken the rule.
   const std::optional<std::string>& failure() const { return failure_; }
+
+  std::function<void(const checkers::FailedVisit&)> on_failure;
 
  private:
   using Plans = std::map<std::string, VisitorPlan>;

@@ -63,7 +63,7 @@ void add_alloc_counts(const Survey& survey, const json::value& job, const json::
 
 // The other problems are about allocations that run again, that start slowly, or that have been stopped.
 bool is_present_failure(const json::value& problem) {
-  return !has_word("restarts reverted slow-start", text_at(problem, "Kind"));
+  return !has_word("restarts reverted slow-start stalled", text_at(problem, "Kind"));
 }
 
 // The operator's tasks fail to start, or they exit. The cause must then name the exit code.
@@ -138,6 +138,10 @@ json::array problems_of(const Survey& survey, const json::value& job, const json
   }
   // DIAGNOSIS judges whether a revert is shown.
   if (!passing(problems, "Kind == reverted and AllocID is empty").empty()) add("reverted", "warning");
+  // SILENCE judges whether these two are shown.
+  if (at(job, "Status") == "dead" && !passing(problems, "Kind == \"service-ended\"").empty())
+    add("service-ended", "critical");
+  if (!passing(problems, "Kind == stalled and AllocID is empty").empty()) add("stalled", "warning");
   const bool runs_nowhere = runs_on_all_nodes(job) && at(shown, "Desired") == 0;
   const std::uint64_t queued = queued_of(survey, job);
   // Lost allocations are a problem without being counted as failing, if nothing tries to replace them.
@@ -277,9 +281,9 @@ Expected expected_overview(const Survey& survey, const Call& call) {
           if (at(plugin.value(), "Healthy") == false && at(plugin.value(), "Detected") != false)
             problems.push_back(json::object{{"Kind", "plugin-unhealthy"}, {"NodeID", at(node, "ID")}});
   }
-  // These come from gossip, which the state does not record.
+  // These come from gossip and heartbeats, which the state does not record.
   for (const json::value& problem : items_at(call.response, "Problems"))
-    if (has_word("server-failed server-impaired", text_at(problem, "Kind"))) problems.push_back(problem);
+    if (has_word("server-failed server-impaired node-silent", text_at(problem, "Kind"))) problems.push_back(problem);
   out["Jobs"] = std::move(jobs);
   out["ProblemCount"] = problems.size();
   out["Problems"] = ordered_like(at(call.response, "Problems"), problems);

@@ -327,19 +327,8 @@ class DiagnosisRule final : public Rule {
     return std::nullopt;
   }
 
-  Wrong judge_silence(const Shown& overview) {
-    return each_steady_job([&](const core::model::Job& job, const JobAllocs& allocs) -> Wrong {
-      const bool is_promised = job.type == "service" && !job.stop && !allocs.empty();
-      const Wrong lack = is_promised ? lacks_serving_instances(job, allocs) : std::nullopt;
-      const std::string key = fmt::format("lack {} {} {}", job.id, job.job_modify_index, allocs.size());
-      if (!lasts(key, lack.has_value()) || !judged(items_at(overview, "RootCauses").empty())) return std::nullopt;
-      return fmt::format("{} {} for minutes, but the overview has no problems", job.id, lack.value_or(""));
-    });
-  }
-
   Wrong judge_overview(const Shown& overview) {
     if (Wrong wrong = judge_machines(overview)) return wrong;
-    if (Wrong wrong = judge_silence(overview)) return wrong;
     std::map<std::string, const Shown*> cause_of_node;
     for (const Shown& cause : items_at(overview, "RootCauses"))
       for (const Shown& node : items_at(cause, "Nodes"))

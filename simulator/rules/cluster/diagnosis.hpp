@@ -4,8 +4,9 @@
 // - A job with a known defect has exactly one root cause, which names that defect. A job without a defect has none.
 // - Jobs with the same defect share a root cause, and so does a node that is down with the jobs that it took along.
 // - Every job that runs is listed, itself or through its parent, and a failed dispatch is not forgotten.
-// - The overview is not silent about a service that lacks instances for minutes. With `telemetry.problem_interval`, it
-//   also names each server that stays dead and each disk that stays full, and the leader has announced them.
+// - With `telemetry.problem_interval`, the overview names each server that stays dead and each disk that stays full,
+// and
+//   the leader has announced them. SILENCE (rules/silence) judges what else it must name.
 //
 // The workload (drive/generated/broken_jobs.hpp) writes what it has injected into each job's metadata:
 //

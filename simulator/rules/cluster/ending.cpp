@@ -218,6 +218,7 @@ class Ending {
     say("COUNT", fmt::format("job {} needs {} allocations of group {}, but {} are live, of which {} are running{}{}{}",
                              job.id, wanted, group.name, names.size(), running,
                              done > 0 ? fmt::format(", {} complete", done) : "", cause.empty() ? "" : "; ", cause));
+    unwell_.back().job = job.id;
   }
 
   // What runs on the hosts against what the servers believe.

@@ -67,7 +67,8 @@ std::string task_trouble(const model::Allocation& alloc) {
   return "";
 }
 
-std::string group_trouble(const core::state::State& state, const model::Job& job, const std::string& group) {
+core::state::Ref<model::Allocation> troubled_alloc(const core::state::State& state, const model::Job& job,
+                                                   const std::string& group) {
   core::state::Ref<model::Allocation> newest;
   state.allocs_of_job(job.namespace_, job.id, [&](const core::state::Ref<model::Allocation>& alloc) {
     const bool has_failed = alloc->client_status == model::ClientStatus::failed && alloc->next_allocation.empty();
@@ -77,6 +78,11 @@ std::string group_trouble(const core::state::State& state, const model::Job& job
       newest = alloc;
     return true;
   });
+  return newest;
+}
+
+std::string group_trouble(const core::state::State& state, const model::Job& job, const std::string& group) {
+  const auto newest = troubled_alloc(state, job, group);
   if (!newest) return "";
   const std::string trouble = task_trouble(*newest);
   return trouble.empty() ? last_event_of_waiting_task(*newest) : trouble;

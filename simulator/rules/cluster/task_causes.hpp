@@ -14,8 +14,11 @@ bool has_started_main_tasks(const core::model::Allocation& alloc);
 /// What has failed a task or keeps it waiting: "task app of web.g[0]: Missing: ...". Empty if no event shows that.
 std::string task_trouble(const core::model::Allocation& alloc);
 
-/// The same for the newest allocation of the group that is pending or has failed. Without a clear cause, this is the
-/// last event of a pending task.
+/// The newest allocation of the group that is pending or has failed, or null.
+core::state::Ref<core::model::Allocation> troubled_alloc(const core::state::State& state, const core::model::Job& job,
+                                                         const std::string& group);
+
+/// The trouble of that allocation. Without a clear cause, this is the last event of a pending task.
 std::string group_trouble(const core::state::State& state, const core::model::Job& job, const std::string& group);
 
 }  // namespace simulator::checkers

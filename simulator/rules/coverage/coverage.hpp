@@ -158,6 +158,9 @@ inline constexpr std::string_view points[] = {
     "an HTTP call timed out",
     "a command ran inside a task",
     "a user logged in",
+    "the webhook accepted a problem",
+    "the webhook refused a request's body",
+    "the webhook redirected a request",
     // clients of the API
     "a request was refused for want of a leader",
     "a register was read",

@@ -1,46 +1,44 @@
 #include "simulator/rules/coverage/event_points.hpp"
 
+#include "core/base/log_lines.hpp"
+
 namespace simulator::coverage {
 namespace {
 
+namespace log_line = core::log_line;
 namespace world = core::world;
+using core::base::Phrase;
 
 struct Line {
-  std::string_view starts;
+  Phrase phrase;
   Point point;
 };
 
-constexpr std::string_view member_failed = "serf: EventMemberFailed: ";
-constexpr std::string_view member_joined = "serf: EventMemberJoin: ";
-
 // What agents say of themselves in their logs, at the level INFO, which is all that is kept of them.
 constexpr Line server_lines[] = {
-    {"the disk is not responding", "a leader found its disk stalled"},
-    {"failed to contact quorum", "a leader missed its quorum"},
-    {"starting leadership transfer", "leadership was handed over"},
-    {"Promoting server", "a non-voter was promoted"},
-    {"removing dead server", "a dead server was cleaned up"},
-    {"truncating ", "a torn write was cut off at a restart"},
-    {"memberlist: Suspect ", "a member was suspected"},
-    {"memberlist: Refuting", "a member refuted a suspicion"},
-    {"serf: EventMemberFailed", "a member was declared failed"},
-    {"serf: EventMemberLeave", "a member left"},
-    {"plan for node rejected", "a plan was rejected for a node"},
-    {"a server of another cluster has joined", "a server met one of another cluster"},
-    {"two agents run under one node ID", "two agents ran under one node ID"},
-    {"the process was paused", "an agent noticed that it had stood still"},
+    {Phrase(log_line::disk_stalled), "a leader found its disk stalled"},
+    {Phrase(log_line::quorum_missed), "a leader missed its quorum"},
+    {Phrase(log_line::transfer_started), "leadership was handed over"},
+    {Phrase(log_line::server_promoted), "a non-voter was promoted"},
+    {Phrase(log_line::dead_server_removed), "a dead server was cleaned up"},
+    {log_line::torn_write, "a torn write was cut off at a restart"},
+    {log_line::member_suspected, "a member was suspected"},
+    {log_line::rumour_refuted, "a member refuted a suspicion"},
+    {log_line::member_failed, "a member was declared failed"},
+    {log_line::member_left, "a member left"},
+    {Phrase(log_line::plan_rejected), "a plan was rejected for a node"},
+    {Phrase(log_line::foreign_server), "a server met one of another cluster"},
+    {Phrase(log_line::twin_agents), "two agents ran under one node ID"},
+    {Phrase(log_line::process_paused), "an agent noticed that it had stood still"},
 };
 
-// "NAME ADDRESS", after what the line begins with.
-std::string name_after(std::string_view start, std::string_view text) {
-  text.remove_prefix(start.size());
-  return std::string(text.substr(0, text.find(' ')));
+std::string name_of_member(std::string_view name_and_address) {
+  return std::string(name_and_address.substr(0, name_and_address.find(' ')));
 }
 
 void note(const world::Logged& logged, Coverage& coverage) {
-  const std::string_view text = logged.message;
   for (const Line& line : server_lines)
-    if (text.starts_with(line.starts)) return coverage.reached(line.point);
+    if (line.phrase.matches(logged.message)) return coverage.reached(line.point);
 }
 
 void note_outside(const world::Event& event, Coverage& coverage) {
@@ -80,8 +78,9 @@ void EventPoints::ended(const io_sim::HostTask& task) {
 }
 
 void EventPoints::note_member(io_sim::NodeId node, std::string_view text) {
-  if (text.starts_with(member_failed)) failed_.emplace(node, name_after(member_failed, text));
-  if (text.starts_with(member_joined) && failed_.erase({node, name_after(member_joined, text)}) > 0)
+  if (const auto member = log_line::member_failed.subject_in(text)) failed_.emplace(node, name_of_member(*member));
+  if (const auto member = log_line::member_joined.subject_in(text);
+      member && failed_.erase({node, name_of_member(*member)}) > 0)
     coverage_.reached("a member came back after it had failed");
 }
 
@@ -116,7 +115,7 @@ void EventPoints::handled(io_sim::NodeId node, bool is_server, const world::Even
         coverage_.reached("a request was refused for want of a leader");
     recovers = recovers || core::base::holds_alternative<world::RecoverTask>(effect);
     if (const auto* line = core::base::get_if<world::Logged>(&effect);
-        line != nullptr && line->message == "task exec session ended")
+        line != nullptr && line->message == log_line::exec_ended)
       coverage_.reached("a command ran inside a task");
     if (const auto* logged = core::base::get_if<world::Logged>(&effect); logged != nullptr && is_server) {
       note(*logged, coverage_);

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/event_reason.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
 
@@ -146,12 +147,17 @@ class CsiClaims final : public Promise {
     return has_controller;
   }
 
+  static bool waits_for(const model::TaskState& task, const std::string& volume_id) {
+    if (task.events.empty()) return false;
+    const model::EventCause cause = model::event_cause(task.events.back().display_message);
+    return cause.reason == model::EventReason::volume_awaited && cause.subject.starts_with(volume_id + ':');
+  }
+
   void owe_claim(const Moment& moment, const model::Allocation& alloc, Debts& debts) const {
     for (const auto& [id, volume] : csi_volumes_of(moment.state, alloc)) {
       if (volume == nullptr || !volume->claims.empty() || !plugin_works(moment, *volume, alloc.node_id)) continue;
-      const std::string waiting = fmt::format("Waiting for volume {}:", id);
       for (const auto& [name, task] : alloc.task_states)
-        if (!task.events.empty() && task.events.back().display_message.starts_with(waiting))
+        if (waits_for(task, id))
           debts.push_back(fmt::format("{} waits for volume {}, which has no claims", title_of(alloc), id));
     }
   }

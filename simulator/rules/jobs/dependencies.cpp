@@ -1,8 +1,8 @@
 #include "simulator/rules/jobs/dependencies.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 
+#include "core/base/text.hpp"
 #include "simulator/rules/jobs/finished_work.hpp"
 
 namespace simulator::promises {
@@ -110,7 +110,7 @@ std::optional<std::int64_t> launch_second(const std::string& job_id) {
   constexpr std::string_view infix = "/periodic-";
   const std::size_t at = job_id.rfind(infix);
   if (at == std::string::npos || job_id.find('/', at + 1) != std::string::npos) return std::nullopt;
-  return std::strtoll(job_id.c_str() + at + infix.size(), nullptr, 10);
+  return core::base::parse_number<std::int64_t>(std::string_view(job_id).substr(at + infix.size()));
 }
 
 Allocs allocs_of_whole_job(const State& state, const model::Job& job) {

@@ -6,14 +6,15 @@
 #include <string_view>
 #include <vector>
 
+#include "core/model/event_reason.hpp"
 #include "core/world/signals.hpp"
 
 namespace simulator::promises {
 namespace {
 
 struct KillCause {
-  std::string_view type;     // of the task event
-  std::string_view message;  // part of the event's message
+  std::string_view type;  // of the task event
+  model::EventReason reason;
   std::string_view signal{};
 };
 
@@ -30,28 +31,32 @@ bool has_check_restart(const model::Service& service) {
 }
 
 std::vector<KillCause> possible_causes(const Past& past, const model::Allocation& alloc, const model::Task& task) {
+  using enum model::EventReason;
   constexpr std::string_view restart = "Restart Signaled";
   const model::TaskGroup& group = spec_of(alloc);
   std::vector<KillCause> out;
-  const auto add_change_mode = [&](const auto& block, std::string_view message) {
-    if (block.change_mode == "restart") out.push_back({restart, message});
-    if (block.change_mode == "signal") out.push_back({"Signaling", message, block.change_signal});
+  const auto add_change_mode = [&](const auto& block, model::EventReason of_restart, model::EventReason of_signal) {
+    if (block.change_mode == "restart") out.push_back({restart, of_restart});
+    if (block.change_mode == "signal") out.push_back({"Signaling", of_signal, block.change_signal});
   };
   for (const model::Template& one : task.templates)
-    if (!one.once) add_change_mode(one, "Template");
-  if (!task.templates.empty()) out.push_back({"Killing", "Template"});
+    if (!one.once) add_change_mode(one, template_restart, template_signal);
+  if (!task.templates.empty())
+    out.insert(out.end(), {{"Killing", template_failed}, {"Killing", template_script_failed}});
   if (task.vault) {
-    add_change_mode(*task.vault, "Vault");
-    out.push_back({"Killing", "Vault"});
+    add_change_mode(*task.vault, vault_token_changed, vault_token_changed);
+    out.push_back({"Killing", vault_failed});
   }
-  if (task.identity) add_change_mode(*task.identity, "Identity");
-  for (const model::WorkloadIdentity& one : task.identities) add_change_mode(one, "Identity");
+  if (task.identity) add_change_mode(*task.identity, identity_changed, identity_changed);
+  for (const model::WorkloadIdentity& one : task.identities) add_change_mode(one, identity_changed, identity_changed);
   if (std::ranges::any_of(group.services, has_check_restart) || std::ranges::any_of(task.services, has_check_restart))
-    out.push_back({restart, "healthcheck"});
-  if (task.csi_plugin_config) out.push_back({restart, "CSI plugin"});
+    out.push_back({restart, check_failed});
+  if (task.csi_plugin_config) out.push_back({restart, plugin_unhealthy});
   if (!group.networks.empty() && !group.networks.front().mode.empty() && group.networks.front().mode != "host")
-    out.push_back({restart, "network was lost"});
-  if (past.was_asked("/v1/client/allocation/" + alloc.id + "/restart")) out.push_back({restart, "User requested"});
+    out.push_back({restart, network_lost});
+  if (past.was_asked("/v1/client/allocation/" + alloc.id + "/restart"))
+    for (const auto reason : {user_restarts_all, user_restarts_running, user_restarts_task})
+      out.push_back({restart, reason});
   return out;
 }
 
@@ -60,7 +65,7 @@ bool may_name(std::span<const model::TaskEvent> events, const KillCause& cause) 
   constexpr std::size_t kept_events = 10;
   return excused("events were displaced", events.size() >= kept_events) ||
          std::ranges::any_of(events, [&](const model::TaskEvent& event) {
-           return event.type == cause.type && event.display_message.contains(cause.message);
+           return event.type == cause.type && model::event_reason(event.display_message) == cause.reason;
          });
 }
 

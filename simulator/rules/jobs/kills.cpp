@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/event_reason.hpp"
 #include "simulator/rules/jobs/kill_causes.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
@@ -86,12 +87,12 @@ class Kills final : public Promise {
 
   // A service restarts for its client's DNS server only if that had another address when a task started there.
   bool follows_name_server(const Process& process, const model::Allocation& on_client) const {
-    constexpr std::string_view words = "The DNS server has moved to ";
     const auto known = name_servers_.find(process.host);
     if (known == name_servers_.end() || on_client.job->is_batch()) return false;
     return std::ranges::any_of(events_of_last_run(on_client.task_states.at(process.task)), [&](const auto& event) {
-      return event.restart_reason.starts_with(words) &&
-             known->second != std::set<std::string>{event.restart_reason.substr(words.size())};
+      const model::EventCause cause = model::event_cause(event.restart_reason);
+      return cause.reason == model::EventReason::name_server_moved &&
+             known->second != std::set{std::string(cause.subject)};
     });
   }
 

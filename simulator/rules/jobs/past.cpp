@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/model/node_events.hpp"
 #include "core/model/run_result.hpp"
 #include "core/model/stop_reason.hpp"
 #include "simulator/rules/jobs/promise.hpp"
@@ -66,7 +67,8 @@ bool is_drained_for_good(const State& state, const std::string& alloc_id, WallTi
   const auto node = state.node(alloc->node_id);
   if (node == nullptr) return false;
   const auto& last = node->last_drain;
-  if (last && last->meta.contains("message") && last->meta.at("message") == "shutting down") return false;
+  if (last && last->meta.contains("message") && last->meta.at("message") == model::node_event::leave_drain_message)
+    return false;
   if (const auto& drain = node->drain_strategy)
     return drain->deadline < Duration{} || (drain->force_deadline.is_set() && drain->force_deadline <= now);
   // The drain of a disconnected node completes at its deadline, before the allocation is stopped.

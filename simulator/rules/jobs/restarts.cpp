@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/event_reason.hpp"
 #include "simulator/rules/jobs/kill_causes.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/pairs.hpp"
@@ -113,7 +114,8 @@ class Restarts final : public Promise {
     };
     // The manual: "A failed provider program fails the task without a restart."
     const bool has_no_secret = std::ranges::any_of(state.events, [](const model::TaskEvent& event) {
-      return event.display_message.starts_with("secrets: failed executing plugin");
+      const model::EventCause cause = model::event_cause(event.display_message);
+      return cause.reason == model::EventReason::secrets_failed && model::provider_failed.matches(cause.subject);
     });
     return has("Not Restarting") && has("Terminated") && !has("Driver Failure") && !has_no_secret;
   }

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/event_reason.hpp"
 #include "simulator/rules/jobs/kill_causes.hpp"
 #include "simulator/rules/jobs/list.hpp"
 
@@ -120,7 +121,7 @@ class RollingRestarts final : public Promise {
     return std::ranges::any_of(alloc.task_states, [](const auto& task) {
       const auto events = events_of_last_run(task.second);
       return events.size() >= kept_events || std::ranges::any_of(events, [](const model::TaskEvent& event) {
-               return event.display_message.starts_with("Rolling restart halted");
+               return model::event_reason(event.display_message) == model::EventReason::rolling_restart_halted;
              });
     });
   }

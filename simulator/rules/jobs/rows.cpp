@@ -159,7 +159,13 @@ bool is_stranded(const State& state, const std::string& alloc_id) {
       return std::ranges::count(network.addresses, port.host_ip, &model::NodeNetworkAddress::address) > 0;
     });
   };
-  return !node->impairment.empty() || std::ranges::any_of(alloc->allocated_resources.shared.ports, is_gone);
+  const auto lacks_engine = [&](const model::Task& task) {
+    const auto driver = node->drivers.find(task.driver);
+    return (task.driver == "docker" || task.driver == "podman") &&
+           (driver == node->drivers.end() || !driver->second.healthy);
+  };
+  return !node->impairment.empty() || std::ranges::any_of(alloc->allocated_resources.shared.ports, is_gone) ||
+         std::ranges::any_of(spec_of(*alloc).tasks, lacks_engine);
 }
 
 bool is_migrating(const model::Allocation& alloc) { return alloc.desired_transition.migrate.value_or(false); }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/describe/text.hpp"
+#include "core/model/broken_plan.hpp"
 #include "simulator/rules/jobs/list.hpp"
 
 namespace simulator::promises {
@@ -25,7 +26,7 @@ class Statuses final : public Promise {
       if (after == nullptr) continue;
       if (after->create_time == 0 || after->modify_time == 0)
         return fmt::format("evaluation {} of job {} has no create time or modify time", after->id, after->job_id);
-      if (after->status_description.starts_with("internal error"))
+      if (model::broken_plan.matches(after->status_description))
         return fmt::format("a plan of job {} is refused: {}", after->job_id, after->status_description);
       // Each request to stop a job gets an evaluation, also if the job is stopped already.
       const bool is_expected = after->wait_until.is_set() || after->triggered_by == model::EvalTrigger::job_deregister;

@@ -5,11 +5,11 @@
 // A generated job file names the index that its request checks in `meta.sim_checked_index`. A generated `job start`
 // names the index of the stopped job in the query `sim_start`.
 #include <algorithm>
-#include <cstdlib>
 #include <set>
 
 #include <fmt/format.h>
 
+#include "core/base/text.hpp"
 #include "simulator/rules/jobs/list.hpp"
 
 namespace simulator::promises {
@@ -92,7 +92,7 @@ class Submissions final : public Promise {
     if (checked == successor.meta.end() ||
         find_version(change.before, update, [&](const model::Job& one) { return one.meta == successor.meta; }))
       return std::nullopt;
-    if (!judged(std::strtoull(checked->second.c_str(), nullptr, 10) < gate.create_index) ||
+    if (!judged(core::base::parse_number<std::uint64_t>(checked->second).value_or(0) < gate.create_index) ||
         excused("older servers", terms_.has_older_servers && !is_among_versions(change.before, update)))
       return std::nullopt;
     return "is replaced by a submission that checks the older index " + checked->second;

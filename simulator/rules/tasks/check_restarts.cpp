@@ -1,4 +1,5 @@
 #include "simulator/rules/tasks/check_restarts.hpp"
+#include "core/model/event_reason.hpp"
 #include "simulator/rules/judging.hpp"
 
 #include <algorithm>
@@ -46,15 +47,14 @@ std::optional<std::string> objection_to(const AllocSight& sight, const JobCheck&
   return std::nullopt;
 }
 
-// Returns why the restart is not justified, or nullopt if it is. Several checks may share the name in `reason`, and any
-// of them can justify the restart.
+// Returns why the restart is not justified, or nullopt if it is. Several checks may share a name, and any of them
+// can justify the restart.
 std::optional<std::string> objection_to(const AllocSight& sight, const core::model::Task& task,
-                                        const std::string& reason) {
+                                        std::string_view check_name) {
   std::optional<std::string> out;
   for (const JobCheck& one : checks_in(sight.group)) {
     if (!one.owner.empty() && one.owner != task.name) continue;
-    if (!one.check.name.contains("${") && reason != fmt::format("healthcheck: check \"{}\" unhealthy", one.check.name))
-      continue;
+    if (!one.check.name.contains("${") && one.check.name != check_name) continue;
     const bool prepares = task.lifecycle && task.lifecycle->hook == "prestart" && !task.lifecycle->sidecar;
     out = one.owner.empty() && prepares ? "it is a prestart task" : objection_to(sight, one);
     if (!out) return std::nullopt;
@@ -77,8 +77,9 @@ std::optional<std::string> CheckRestarts::look(const AllocSight& sight, coverage
     if (order == nullptr) run.ordered_at = io_sim::TrueTime::never();
     if (order == nullptr || run.ordered_at != io_sim::TrueTime::never()) continue;
     run.ordered_at = sight.at;
-    if (!order->restart_reason.starts_with("healthcheck") || order->time != sight.wall.unix_ns) continue;
-    if (const auto objection = objection_to(sight, task, order->restart_reason))
+    const core::model::EventCause cause = core::model::event_cause(order->restart_reason);
+    if (cause.reason != core::model::EventReason::check_failed || order->time != sight.wall.unix_ns) continue;
+    if (const auto objection = objection_to(sight, task, cause.subject))
       return fmt::format("{} of {} is being restarted ({}), but {}", task.name, sight.alloc.name, order->restart_reason,
                          *objection);
     coverage.reached("a task was started again because of its checks");
@@ -109,13 +110,15 @@ std::optional<std::string> CheckRestarts::overdue(const AllocSight& sight, const
 
 std::optional<std::string> CheckRestarts::signalled(const AllocSight& sight, const std::string& task) const {
   const core::model::TaskEvent* const order = sight.restart_order(task);
-  if (order == nullptr || order->restart_reason.contains("network")) return std::nullopt;
+  if (order == nullptr) return std::nullopt;
+  using enum core::model::EventReason;
+  const core::model::EventReason reason = core::model::event_reason(order->restart_reason);
+  if (reason == network_lost) return std::nullopt;
   const std::string& last = sight.alloc.task_states.at(task).events.back().type;
   if (last != "Restart Signaled" && last != "Waiting for shutdown delay") return std::nullopt;
   const auto is_groups = [&](const JobCheck& one) { return one.owner.empty(); };
-  const bool with_group =
-      order->restart_reason == "User requested running tasks to restart" ||
-      (order->restart_reason.starts_with("healthcheck") && std::ranges::all_of(checks_in(sight.group), is_groups));
+  const bool with_group = reason == user_restarts_running ||
+                          (reason == check_failed && std::ranges::all_of(checks_in(sight.group), is_groups));
   const core::Duration delay = sight.group.find_task(task)->shutdown_delay +
                                (with_group ? sight.group.shutdown_delay.value_or(core::Duration{}) : core::Duration{});
   const auto run = runs_.find(task);

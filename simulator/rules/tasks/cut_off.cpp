@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/log_lines.hpp"
 #include "simulator/rules/checker.hpp"
 #include "simulator/rules/jobs/rows.hpp"
 
@@ -177,7 +178,7 @@ class CutOff final : public Rule {
   }
 
   Wrong judge_stop(NodeId node, const Client& client, const core::world::Logged& logged) const {
-    if (!logged.message.contains("no server contact within stop_on_client_after")) return std::nullopt;
+    if (logged.message != core::log_line::stopped_for_silence) return std::nullopt;
     for (const core::world::LogField& field : logged.fields) {
       const auto watched = client.allocs.find(field.value);
       const core::model::Allocation* const alloc = client_on(node)->alloc(field.value);

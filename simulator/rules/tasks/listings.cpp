@@ -1,4 +1,5 @@
 #include "simulator/rules/tasks/listings.hpp"
+#include "core/model/event_reason.hpp"
 #include "simulator/rules/judging.hpp"
 
 #include <algorithm>
@@ -28,9 +29,10 @@ Listing listing_of_group(const AllocSight& sight) {
   bool is_set_up = false;
   for (const auto& [name, state] : sight.alloc.task_states) {
     if (const core::model::TaskEvent* const order = sight.restart_order(name)) {
-      if (order->restart_reason == "User requested running tasks to restart") return Listing::unwanted;
-      if (order->restart_reason.starts_with("healthcheck") || order->restart_reason.contains("all tasks"))
-        return Listing::unclear;
+      using enum core::model::EventReason;
+      const core::model::EventReason reason = core::model::event_reason(order->restart_reason);
+      if (reason == user_restarts_running) return Listing::unwanted;
+      if (reason == check_failed || reason == user_restarts_all) return Listing::unclear;
     }
     any_runs = any_runs || state.state == core::model::TaskRunState::running;
     // A restarted agent waits for the servers before it registers the services of a group with no running task.

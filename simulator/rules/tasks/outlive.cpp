@@ -8,7 +8,9 @@
 
 #include <fmt/format.h>
 
+#include "core/base/log_lines.hpp"
 #include "core/client/services/check.hpp"
+#include "core/model/event_reason.hpp"
 #include "simulator/rules/checker.hpp"
 
 namespace simulator::checkers {
@@ -32,7 +34,7 @@ class Outlive final : public Rule {
       if (const auto* const write = core::base::get_if<core::world::WriteTaskFile>(&effect))
         note_write(step, machine, *write);
       const auto* const logged = core::base::get_if<core::world::Logged>(&effect);
-      if (!wrong && logged != nullptr && logged->message == "Task event")
+      if (!wrong && logged != nullptr && logged->message == core::log_line::task_event)
         wrong = judge_event(step, machine, *logged, trouble);
     }
     if (!wrong) return std::nullopt;
@@ -153,9 +155,10 @@ class Outlive final : public Rule {
       return fmt::format("task {} of allocation {} {}: {}", key.task, key.alloc_id, what, message);
     };
     if (!trouble.empty() && judged(field_of(logged, "failed") == "true")) return wrong("fails for its node's trouble");
-    const bool is_change =
-        field_of(logged, "type") == "Restart Signaled" &&
-        (message.starts_with("Template") || message.starts_with("Vault") || message.starts_with("Identity"));
+    using enum core::model::EventReason;
+    const core::model::EventReason reason = core::model::event_reason(message);
+    const bool is_change = field_of(logged, "type") == "Restart Signaled" &&
+                           (reason == template_restart || reason == vault_token_changed || reason == identity_changed);
     if (!is_change) return std::nullopt;
     const auto tried = machine.tried_at.find(key);
     const TrueTime decided_at =

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "core/base/log_lines.hpp"
+#include "core/model/event_reason.hpp"
 #include "core/template/template.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
@@ -84,8 +86,9 @@ void TaskTemplates::note_write(NodeId node, const core::world::WriteTaskFile& wr
 
 std::optional<std::string> TaskTemplates::note_action(NodeId node, const core::world::Logged& logged) {
   const std::string message = log_field(logged, "msg");
-  const bool is_restart = message.contains("Template with change_mode restart");
-  if (!is_restart && !message.contains("Template re-rendered")) return std::nullopt;
+  const core::model::EventCause cause = core::model::event_cause(message);
+  const bool is_restart = cause.reason == core::model::EventReason::template_restart;
+  if (!is_restart && cause.reason != core::model::EventReason::template_signal) return std::nullopt;
   const core::world::TaskKey key{log_field(logged, "alloc_id"), log_field(logged, "task")};
   const core::model::Allocation* const alloc = cluster_.agent(node)->client()->alloc(key.alloc_id);
   std::size_t followed = 0;
@@ -95,7 +98,7 @@ std::optional<std::string> TaskTemplates::note_action(NodeId node, const core::w
     ++followed;
     const core::model::Template& spec = at->second.spec;
     if (is_restart ? spec.change_mode == "restart" && !needs_turn(alloc, key.task, spec.dest_path)
-                   : spec.change_mode == "signal" && message.contains(spec.change_signal))
+                   : spec.change_mode == "signal" && (spec.change_signal.empty() || cause.signal == spec.change_signal))
       is_allowed = std::exchange(at->second.allows_action, false) || is_allowed;
   }
   if (is_allowed) coverage_.reached("a template's change was acted on");
@@ -196,7 +199,7 @@ std::optional<Violation> TaskTemplates::saw(NodeId node, TrueTime at, const core
   for (const core::world::Effect& effect : effects) {
     if (const auto* const write = core::base::get_if<core::world::WriteTaskFile>(&effect)) note_write(node, *write);
     const auto* const logged = core::base::get_if<core::world::Logged>(&effect);
-    if (logged == nullptr || logged->message != "Task event" || !nodes_.contains(node)) continue;
+    if (logged == nullptr || logged->message != core::log_line::task_event || !nodes_.contains(node)) continue;
     if (const auto wrong = note_action(node, *logged)) return violation(*wrong);
   }
   return std::nullopt;

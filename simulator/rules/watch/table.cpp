@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "simulator/rules/cluster/alerts.hpp"
 #include "simulator/rules/cluster/audited.hpp"
 #include "simulator/rules/cluster/diagnosis.hpp"
 #include "simulator/rules/cluster/ending.hpp"
@@ -27,6 +28,7 @@
 #include "simulator/rules/raft/state_hash.hpp"
 #include "simulator/rules/raft/steady.hpp"
 #include "simulator/rules/raft/trust.hpp"
+#include "simulator/rules/silence/silence.hpp"
 #include "simulator/rules/tasks/cut_off.hpp"
 #include "simulator/rules/tasks/device_users.hpp"
 #include "simulator/rules/tasks/dns_answers.hpp"
@@ -170,6 +172,20 @@ constexpr RuleRow cluster_rows[] = {
      "do not serve.",
      Scope::region,
      [](RuleSetup& setup) { return make_diagnosis(*setup.cluster, *setup.known_serving, *setup.committed); }},
+    {"ALERT",
+     "The webhook accepts every announced problem in the end, and none counts as delivered before that. A webhook that "
+     "keeps failing is a problem.",
+     Scope::region,
+     [](RuleSetup& setup) {
+       return make_alerts(*setup.cluster, *setup.scenario, setup.region, *setup.committed, *setup.coverage);
+     }},
+    {"SILENCE",
+     "While visitors fail, or a job, drain, launch or member stays short of what was asked without progress, a problem "
+     "names it within a minute. A problem ends when its job or machine is well.",
+     Scope::region,
+     [](RuleSetup& setup) {
+       return make_silence(*setup.cluster, setup.region, *setup.known_serving, *setup.committed);
+     }},
     // Tasks
     {"STEPS", "Tasks start with all their artifacts and templates.", Scope::region,
      rule_from<TaskStarts, &RuleSetup::cluster, &RuleSetup::coverage>},

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/base/log_lines.hpp"
 #include "simulator/rules/table.hpp"
 #include "simulator/rules/watch/promise_watch.hpp"
 #include "simulator/rules/watch/rule_setup.hpp"
@@ -119,6 +120,13 @@ std::vector<Violation> Watch::at_end(const std::vector<bool>& written) {
   return out;
 }
 
+std::optional<Violation> Watch::after_all() {
+  std::optional<Violation> out;
+  for (RuleSet& rules : of_regions_)
+    rules.visit(Hook::after_all, [&](std::string_view, Rule& rule) { out = out ? out : rule.after_all(); });
+  return out;
+}
+
 Watch::Brief Watch::brief(NodeId node, const core::server::Server& server) const {
   const core::raft::Raft& raft = *server.raft();
   Brief out{.life = cluster_.world().life(node),
@@ -148,7 +156,7 @@ void Watch::handled(NodeId node, TrueTime at, const core::world::Event& event, c
   for (const core::world::Effect& effect : effects)
     if (const auto* line = core::base::get_if<core::world::Logged>(&effect);
         line && line->level == core::world::LogLevel::error &&
-        judged(line->message.starts_with("internal error") || line->module == "nomad.fsm", "CHECK"))
+        judged(line->message == core::log_line::plan_broken || line->module == "nomad.fsm", "CHECK"))
       note("CHECK", node, cluster_.name(node) + " logs: " + line->message);
   // Every region is told, because a request may be forwarded to any of them.
   for (const auto& region : jobs_) region->handled(node, at, event, effects);
@@ -217,6 +225,10 @@ void Watch::task_ended(NodeId node, TrueTime at, const io_sim::HostTask& task) {
   jobs(region).task_ended(node, at, task);
 }
 
+void Watch::visit_failed(const FailedVisit& visit) {
+  of_regions_[0].visit(Hook::visit_failed, [&](std::string_view, Rule& rule) { rule.visit_failed(visit); });
+}
+
 void Watch::look_around(TrueTime at) {
   health_.look(cluster_);
   if (at < next_round_) return;
@@ -227,7 +239,7 @@ void Watch::look_around(TrueTime at) {
 void Watch::note_hand_over(NodeId node, TrueTime at, const core::world::Effects& effects) {
   for (const core::world::Effect& effect : effects) {
     const auto* const logged = core::base::get_if<core::world::Logged>(&effect);
-    if (logged == nullptr || logged->message != "starting leadership transfer") continue;
+    if (logged == nullptr || logged->message != core::log_line::transfer_started) continue;
     hand_overs_[node] = {at, ""};
     for (const core::world::LogField& field : logged->fields)
       if (field.key == "id") hand_overs_[node].to = field.value;

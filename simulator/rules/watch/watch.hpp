@@ -32,6 +32,8 @@ class Watch final : public io_sim::Watcher {
   void launching(NodeId node, TrueTime at, const io_sim::Launch& launch) override;
   void signalled(NodeId node, TrueTime at, const core::world::TaskKey& key, std::int32_t signal) override;
   void task_ended(NodeId node, TrueTime at, const io_sim::HostTask& task) override;
+  /// Visitors use the first region.
+  void visit_failed(const FailedVisit& visit);
 
   /// The first thing that fell; later ones may only follow from it.
   const std::optional<Violation>& violation() const { return violation_; }
@@ -40,6 +42,8 @@ class Watch final : public io_sim::Watcher {
   const Health& health() const { return health_; }
   /// Returns what has not yet recovered from the faults. See RunEnd for `written`.
   std::vector<Violation> at_end(const std::vector<bool>& written);
+  /// Returns a failure that its rule has kept back so that other rules could report its cause.
+  std::optional<Violation> after_all();
   /// The job rules of a region.
   PromiseWatch& jobs(std::size_t region = 0) const { return *jobs_[region]; }
 

@@ -30,11 +30,13 @@ std::string one_line(std::string text) {
 
 // Returns why the task ended, from its last event that gives a reason.
 std::string end_of_task(const cli::Json& alloc) {
+  constexpr std::string_view endings[] = {"Terminated",         "Driver Failure",           "Setup Failure",
+                                          "Failed Validation",  "Failed Artifact Download", "Failed Restoring Task",
+                                          "Sibling Task Failed"};
   std::string out = cli::text(alloc, "ClientDescription");
   for (const cli::Json& event : cli::items(cli::at(alloc, {"TaskStates", task_name, "Events"}))) {
     const std::string type = cli::text(event, "Type");
-    if (type == "Terminated" || type.contains("Fail"))
-      out = fmt::format("{}: {}", type, cli::text(event, "DisplayMessage"));
+    if (std::ranges::count(endings, type) > 0) out = fmt::format("{}: {}", type, cli::text(event, "DisplayMessage"));
   }
   return one_line(out);
 }

@@ -30,7 +30,7 @@ struct Worst {
 using Weaknesses = std::map<std::tuple<LossScope, Weakness, std::string>, Worst>;  // the string names the subject
 
 // Returns true if the group lacks room only because others were placed first.
-bool competes_for_room(const GroupOutcome& group) { return group.preempted > 0 || group.why.contains("exhausted"); }
+bool competes_for_room(const GroupOutcome& group) { return group.preempted > 0 || group.lacks_resources; }
 
 // The baseline also records harm that may be a matter of chance, which then does not count as new.
 void add_weaknesses(Weaknesses& into, const SurveyedLoss& loss, bool is_baseline) {
@@ -153,7 +153,6 @@ std::expected<Baseline, std::string> read_baseline(const boost::json::value& jso
 }
 
 bool touches_comparison(const Baseline& baseline, const std::string& doubt) {
-  if (doubt.contains(" start time")) return false;
   const std::vector<std::string> words = words_of_doubt(doubt);
   std::set<std::string> known;
   // Doubts of one kind end with the same word.

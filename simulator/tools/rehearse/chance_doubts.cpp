@@ -103,7 +103,9 @@ class ChanceDoubts {
     const auto running = replica_.running.find(key);
     const bool is_starting = group.before > (running == replica_.running.end() ? 0 : running->second);
     if (is_starting || replica_.unsettled.contains(key))
-      add(group, {"Instances of ", " are being started or replaced now. The rehearsal begins when that is over."},
+      add(group,
+          {"Instances of ", " are being started or replaced now. The rehearsal begins when that is over.",
+           DoubtTopic::unsettled},
           {.recovery = is_starting, .lowest = true, .outages = true});
   }
 

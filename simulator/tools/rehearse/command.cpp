@@ -213,7 +213,8 @@ void compare_with_baseline(const Baseline& baseline, const std::string& file, No
   const std::string expectation = "no weaker than " + file;
   answer.expectations.push_back(expectation);
   for (DoubtScope& scope : answer.outcome.doubt_scopes)
-    if (touches_comparison(baseline, scope.doubt)) scope.expectations.push_back(expectation);
+    if (scope.topic != DoubtTopic::start_time && touches_comparison(baseline, scope.doubt))
+      scope.expectations.push_back(expectation);
   answer.weaker = weaker_than(baseline, answer.survey, answer.length, notes);
   if (answer.weaker.empty()) return;
   const std::string more = answer.weaker.size() == 1 ? "" : fmt::format(", and {} more", answer.weaker.size() - 1);

@@ -65,6 +65,7 @@ std::vector<std::string> DoubtList::touched_by(const GroupOutcome& group, const 
 void DoubtList::add(const GroupOutcome& group, const Sentence& sentence, const Uncertainty& uncertainty) {
   const std::vector<std::string> touched = touched_by(group, uncertainty);
   Doubt& doubt = doubts_[{touched.empty(), sentence.before, sentence.after}];
+  doubt.topic = sentence.topic;
   add_new(doubt.groups, {group.name()});
   add_new(doubt.expectations, touched);
 }
@@ -76,7 +77,7 @@ void DoubtList::add_if_touching(const GroupOutcome& group, const Sentence& sente
 void DoubtList::finish() && {
   for (auto& [key, doubt] : doubts_) {
     outcome_.doubts.push_back(std::get<1>(key) + list_text(doubt.groups) + std::get<2>(key));
-    outcome_.doubt_scopes.push_back({outcome_.doubts.back(), std::move(doubt.expectations)});
+    outcome_.doubt_scopes.push_back({outcome_.doubts.back(), std::move(doubt.expectations), doubt.topic});
   }
 }
 

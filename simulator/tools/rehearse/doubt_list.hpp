@@ -27,6 +27,7 @@ class DoubtList {
   struct Sentence {
     std::string before;
     std::string after;
+    DoubtTopic topic = DoubtTopic::other;
   };
 
   /// The expectations must have been judged. Both arguments must outlive this object.
@@ -42,6 +43,7 @@ class DoubtList {
   struct Doubt {
     std::vector<std::string> groups;
     std::vector<std::string> expectations;
+    DoubtTopic topic = DoubtTopic::other;
   };
 
   std::vector<std::string> touched_by(const GroupOutcome& group, const Uncertainty& uncertainty) const;

@@ -155,7 +155,7 @@ constexpr FieldRow rows_of_fields[] = {
 constexpr DoubtfulField rows_of_doubts[] = {
     {"Job", "multiregion", "several regions"},
     {"Task", "csi_plugin_config", "a CSI plugin"},
-    {"Task", "schedule", "a schedule"},
+    {"Task", "schedule", schedule_feature},
     {"Namespace", "quota", "a quota"},
     {"ServerConfig", "enabled_schedulers", "enabled_schedulers"},
     {"ServerConfig", "redundancy_zone", "redundancy zones"},

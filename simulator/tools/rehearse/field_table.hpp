@@ -30,4 +30,6 @@ std::span<const FieldRow> field_rows();
 std::span<const DoubtfulField> doubtful_fields();
 std::span<const ExtraKeys> extra_keys();
 
+inline constexpr const char* schedule_feature = "a schedule";
+
 }  // namespace simulator::rehearse

@@ -8,6 +8,7 @@
 #include "simulator/report/story.hpp"
 #include "simulator/tools/rehearse/chains.hpp"
 #include "simulator/tools/rehearse/doubt_list.hpp"
+#include "simulator/tools/rehearse/field_table.hpp"
 
 namespace simulator::rehearse {
 namespace {
@@ -70,7 +71,7 @@ class GroupDoubts {
       const DoubtList::Sentence sentence{"", fmt::format(" uses {}, which a rehearsal ignores.", feature)};
       if (group.is_affected() || has_changed(group))
         doubts_.add(group, sentence, wholly_uncertain);
-      else if (feature == "a schedule")  // it pauses the tasks whatever is rehearsed
+      else if (feature == schedule_feature)  // it pauses the tasks whatever is rehearsed
         doubts_.add_if_touching(group, sentence, {.lowest = true});
     }
   }
@@ -94,9 +95,11 @@ class GroupDoubts {
     // A slower start lowers the count only if a later step of the story does not wait for it.
     const bool has_steps = !plot_.scenario.file.empty();
     const Uncertainty unknown{.lowest = has_steps, .delay = rounds * traits.start_limit.value_or(unbounded_delay)};
-    if (times.has_unknown_start) doubts_.add(group, {"The start time of ", " is unknown."}, unknown);
+    if (times.has_unknown_start)
+      doubts_.add(group, {"The start time of ", " is unknown.", DoubtTopic::start_time}, unknown);
     if (times.has_unknown_pull)
-      doubts_.add_if_touching(group, {"The start time of ", " includes no download of an image."}, unknown);
+      doubts_.add_if_touching(
+          group, {"The start time of ", " includes no download of an image.", DoubtTopic::start_time}, unknown);
     if (traits.has_checks &&
         ((updates > 0 && !traits.updates_wait_for_checks) || (drains > 0 && !traits.drains_wait_for_checks)))
       doubts_.add(group, {"An instance of ", " may be stopped before the checks of the previous replacement pass."},
@@ -116,7 +119,7 @@ class GroupDoubts {
                             (lost_a_node ? facts_.later_detection : Duration{}) + further_restarts(group, traits);
     doubts_.add_if_touching(group,
                             {"Heartbeats, start times and stop times (up to kill_timeout) vary, so ",
-                             fmt::format(" may recover up to {} later.", span_text(chance))},
+                             fmt::format(" may recover up to {} later.", span_text(chance)), DoubtTopic::start_time},
                             {.delay = chance});
   }
 

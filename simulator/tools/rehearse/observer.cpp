@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/event_reason.hpp"
 #include "core/model/unresponsive.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/worlds/cluster/listed.hpp"
@@ -75,7 +76,7 @@ Observer::Group& Observer::group_of(const GroupKey& key) {
   return found->second;
 }
 
-void Observer::committed(const core::state::Command& command) {
+void Observer::committed(const core::state::Command& command, const core::state::State& state) {
   const auto note = [&](const std::string& what, const std::string& node_id) {
     const auto node = state_.node(node_id);
     NodeChange& change = node_changes_.try_emplace(what, NodeChange{elapsed()}).first->second;
@@ -103,7 +104,8 @@ void Observer::committed(const core::state::Command& command) {
         const std::int32_t more = failure.coalesced_failures + 1 - group.queued_before;
         if (more <= 0) continue;
         group.seen.no_room = std::max(group.seen.no_room, more);
-        group.seen.why = reason_of(failure);
+        group.seen.why = reason_of(state.job(eval.namespace_, eval.job_id).get(), name, failure);
+        group.seen.lacks_resources = !failure.dimension_exhausted.empty();
       }
   }
 }
@@ -276,7 +278,8 @@ void Observer::count_lost(std::map<GroupKey, Group>& groups) const {
 
 void Observer::count_restarts(std::map<GroupKey, Group>& groups) const {
   const auto is_for_a_template = [&](const model::TaskEvent& event) {
-    return event.restart_reason.starts_with("Template") && core::WallTime{event.time} >= began_wall_;
+    return model::event_reason(event.restart_reason) == model::EventReason::template_restart &&
+           core::WallTime{event.time} >= began_wall_;
   };
   for (const auto& [key, needs] : replica_.stand_ins.dependencies().dependents()) {
     const auto group = groups.find(key);

@@ -24,7 +24,9 @@ class Observer final : public io_sim::Watcher {
 
   void handled(NodeId node, TrueTime at, const core::world::Event& event, const core::world::Effects& effects) override;
   void task_ended(NodeId node, TrueTime, const io_sim::HostTask&) override { hosts_[node].changed = true; }
-  void committed(const core::state::Command& command);
+  void committed(const core::state::Command& command) { committed(command, state_); }
+  /// `state` has the command applied. Unlike that of the last look, it has the jobs that were just submitted.
+  void committed(const core::state::Command& command, const core::state::State& state);
   /// Samples the cluster's state. Call this at short intervals, because the interval determines the precision of the
   /// reported times.
   void look();

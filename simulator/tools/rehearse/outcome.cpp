@@ -19,7 +19,10 @@ void merge_group(GroupOutcome& into, const GroupOutcome& other) {
   into.failed_requests_for = std::max(into.failed_requests_for, other.failed_requests_for);
   into.last_failed_request = std::max(into.last_failed_request, other.last_failed_request);
   into.ends_below_count = into.ends_below_count || other.ends_below_count;
-  if (other.no_room > into.no_room) into.why = other.why;
+  if (other.no_room > into.no_room) {
+    into.why = other.why;
+    into.lacks_resources = other.lacks_resources;
+  }
   into.no_room = std::max(into.no_room, other.no_room);
   into.unplaced = std::max(into.unplaced, other.unplaced);
   into.runs_below_count += other.runs_below_count;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include <boost/describe/class.hpp>
+#include <boost/describe/enum.hpp>
 
 #include "core/base/time.hpp"
 
@@ -52,6 +53,7 @@ struct GroupOutcome {
   // For a visitor that follows the servers' list of the group's serving instances (worlds/cluster/listed.hpp).
   core::Duration failed_requests_for{};
   std::optional<core::Duration> last_failed_request{};
+  bool lacks_resources = false;  // `why` includes a resource that others have used up
 
   /// "web.api", or "shop/web.api" outside the default namespace.
   std::string name() const { return (namespace_ == "default" ? "" : namespace_ + "/") + job + "." + group; }
@@ -65,7 +67,7 @@ struct GroupOutcome {
 BOOST_DESCRIBE_STRUCT(GroupOutcome, (),
                       (namespace_, job, group, type, count, before, lowest, after, lost, below_count_for,
                        ends_below_count, no_room, unplaced, why, runs_below_count, runs_without_room, restarted,
-                       preempted, preempted_by, serving, failed_requests_for, last_failed_request))
+                       preempted, preempted_by, serving, failed_requests_for, last_failed_request, lacks_resources))
 
 /// An allocation that was placed during the rehearsal.
 struct Move {
@@ -106,12 +108,21 @@ struct DataLoss {
 };
 BOOST_DESCRIBE_STRUCT(DataLoss, (), (group, what, node, is_lost))
 
+/// The doubts that surveys treat specially.
+enum class DoubtTopic {
+  other,
+  start_time,  // how long instances take to start
+  unsettled    // instances were being started or replaced when the cluster was copied
+};
+BOOST_DESCRIBE_ENUM(DoubtTopic, other, start_time, unsettled)
+
 /// Limits an entry of Outcome::doubts to the expectations that it touches. Other doubts touch all expectations.
 struct DoubtScope {
   std::string doubt;
   std::vector<std::string> expectations;
+  DoubtTopic topic = DoubtTopic::other;
 };
-BOOST_DESCRIBE_STRUCT(DoubtScope, (), (doubt, expectations))
+BOOST_DESCRIBE_STRUCT(DoubtScope, (), (doubt, expectations, topic))
 
 struct FailedExpectation {
   std::string expectation;

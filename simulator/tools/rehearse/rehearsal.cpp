@@ -138,7 +138,7 @@ Rehearsal::Rehearsal(const Replica& replica, const Plot& plot, std::uint64_t see
 }
 
 void Rehearsal::committed(const checkers::Commit& commit) {
-  if (observer_) observer_->committed(*commit.command);
+  if (observer_) observer_->committed(*commit.command, commit.sight.state);
   if (!narrator_) return;
   const std::vector<report::ClusterEvent> events = cluster_events_->read(commit);
   narrator_->tell(commit.sight.at, events);

@@ -24,7 +24,7 @@ Selection members_lost(const RemedySearch& search, const SurveyedLoss& loss) {
 }
 
 Site site_of(const RemedySearch& search, const SurveyedLoss& loss) {
-  Site out{*scope_of(loss.what), search.rack_key, loss.what.substr(loss.what.find(' ') + 1)};
+  Site out{*scope_of(loss.what), search.rack_key, name_of_lost(loss.what)};
   for (const std::size_t number : members_lost(search, loss)) {
     if (const auto& node = search.replica.members[number].node)
       out.nodes.insert(node->id);
@@ -105,7 +105,8 @@ Trial try_change(const RemedySearch& search, const SurveyedLoss& loss, const Sit
       std::ranges::any_of(change.groups, [](const auto& one) { return one.second.count.has_value(); });
   remedy.doubts = outcome->doubts;
   // The change itself starts instances, and is meant to have settled.
-  std::erase_if(remedy.doubts, [](const std::string& doubt) { return doubt.contains("are being started"); });
+  for (const DoubtScope& scope : outcome->doubt_scopes)
+    if (scope.topic == DoubtTopic::unsettled) std::erase(remedy.doubts, scope.doubt);
   return out;
 }
 

@@ -6,11 +6,14 @@
 #include <fmt/ranges.h>
 #include <iterator>
 
+#include "core/api/overview/causes.hpp"
 #include "core/client/node/node.hpp"
 #include "core/describe/hash.hpp"
 #include "core/jobspec/canonicalize.hpp"
 #include "core/jobspec/traits.hpp"
 #include "core/scheduler/job_diff.hpp"
+#include "core/scheduler/metric_keys.hpp"
+#include "simulator/report/job_words.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/tools/rehearse/fields.hpp"
 #include "simulator/tools/rehearse/outcome.hpp"
@@ -21,6 +24,9 @@ namespace simulator::rehearse {
 namespace {
 
 constexpr std::string_view marker_prefix = "${attr.rehearsal.";
+// The keys under which the scheduler counts the nodes that fail a constraint of node_has().
+constexpr core::base::Phrase without_driver{"${attr.rehearsal.driver.{}} = 1"};
+constexpr core::base::Phrase without_network{"${attr.rehearsal.network.{}} = 1"};
 
 // Returns a constraint that requires the real node to support `name`. `kind` is "driver" or "network".
 model::Constraint node_has(std::string_view kind, std::string_view name) {
@@ -207,21 +213,29 @@ model::Node stand_in_of(model::Node real) {
   return real;
 }
 
-std::string reason_of(const model::AllocMetric& failure) {
-  std::vector<std::string> parts;
-  const auto nodes = [](std::int32_t count) { return counted(static_cast<std::uint64_t>(count), "node"); };
-  for (const auto& [dimension, count] : failure.dimension_exhausted)
-    parts.push_back(fmt::format("{} exhausted on {}", dimension, nodes(count)));
-  for (const auto& [constraint, count] : failure.constraint_filtered) {
-    std::string what = constraint;
-    if (what.starts_with(marker_prefix)) {
-      what = "missing " + what.substr(marker_prefix.size(), what.rfind('}') - marker_prefix.size());
-      what[what.find('.')] = ' ';
-    }
-    parts.push_back(fmt::format("\"{}\" excludes {}", what, nodes(count)));
+std::string reason_of(const model::Job* stand_in, const std::string& group, const model::AllocMetric& failure) {
+  namespace key = core::scheduler::metric_key;
+  // The diagnosis is given what the real job would have met: a missing driver or network, instead of a constraint.
+  model::AllocMetric real = failure;
+  std::vector<model::Task> with_missing_drivers;
+  real.constraint_filtered.clear();
+  for (const auto& [constraint, nodes] : failure.constraint_filtered) {
+    const auto driver = without_driver.subject_in(constraint);
+    if (driver) with_missing_drivers.emplace_back().driver = *driver;
+    real.constraint_filtered[driver                                ? key::missing_drivers
+                             : without_network.matches(constraint) ? key::missing_network
+                                                                   : constraint] += nodes;
   }
-  return parts.empty() ? "no node is ready in the job's datacenters and node pool"
-                       : fmt::format("{}", fmt::join(parts, "; "));
+  const model::TaskGroup* const spec = stand_in == nullptr ? nullptr : stand_in->find_group(group);
+  if (spec == nullptr) return report::placement_failure_text(real);
+  model::TaskGroup real_group = *spec;
+  if (!with_missing_drivers.empty()) {
+    for (model::Task& task : real_group.tasks) task.driver = with_missing_drivers.front().driver;
+    real_group.tasks.insert(real_group.tasks.end(), with_missing_drivers.begin(), with_missing_drivers.end());
+  }
+  return core::api::placement_cause(*stand_in, real_group, real);
 }
+
+std::string reason_of(const model::AllocMetric& failure) { return reason_of(nullptr, "", failure); }
 
 }  // namespace simulator::rehearse

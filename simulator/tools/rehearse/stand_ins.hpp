@@ -80,7 +80,9 @@ class JobStandIns {
 
 model::Node stand_in_of(model::Node real);
 
-/// Explains why the scheduler could not place a stand-in, in terms of the real job: "memory exhausted on 3 nodes".
+/// Explains why the scheduler could not place a stand-in, in terms of the real job and in the words of the diagnosis.
+std::string reason_of(const model::Job* stand_in, const std::string& group, const model::AllocMetric& failure);
+/// Without the job, the words are those of `nomad job status`.
 std::string reason_of(const model::AllocMetric& failure);
 
 }  // namespace simulator::rehearse

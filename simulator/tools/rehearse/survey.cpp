@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "agent/cli/api.hpp"
+#include "core/base/phrase.hpp"
 #include "core/describe/json.hpp"
 #include "simulator/search/child.hpp"
 #include "simulator/tools/rehearse/likeness.hpp"
@@ -15,6 +16,12 @@
 
 namespace simulator::rehearse {
 namespace {
+
+// SurveyedLoss::what is a stored format: it identifies a loss in the baselines of all releases.
+constexpr core::base::Phrase lost_node{"node {}"};
+constexpr core::base::Phrase lost_server{"server {}"};
+constexpr core::base::Phrase lost_rack{"rack {}"};
+constexpr core::base::Phrase lost_datacenter{"datacenter {}"};
 
 std::vector<SurveyedLoss> losses_of(const Replica& replica, const std::string& rack_key) {
   std::vector<SurveyedLoss> out;
@@ -24,18 +31,19 @@ std::vector<SurveyedLoss> losses_of(const Replica& replica, const std::string& r
   for (const Member& member : replica.members) {
     if (!member.datacenter.empty() && member.alive) datacenters.insert(member.datacenter);
     if (member.node == nullptr) continue;
-    out.push_back({"node " + member.name, member.node->id});
+    out.push_back({lost_node.with(member.name), member.node->id});
     machines.insert(member.machine);
     if (member.node->meta.contains(rack_key)) racks.insert(member.node->meta.at(rack_key));
   }
   for (const Member& member : replica.members)
     if (member.node == nullptr && member.alive && !machines.contains(member.machine))
-      out.push_back({"server " + member.name, member.name});
+      out.push_back({lost_server.with(member.name), member.name});
   racks.erase("");
-  for (const std::string& rack : racks) out.push_back({"rack " + rack, fmt::format("meta.{}={}", rack_key, rack)});
+  for (const std::string& rack : racks)
+    out.push_back({lost_rack.with(rack), fmt::format("meta.{}={}", rack_key, rack)});
   // If there is only one datacenter, do not test its loss, because no agent would survive.
   if (datacenters.size() > 1)
-    for (const std::string& name : datacenters) out.push_back({"datacenter " + name, "datacenter=" + name});
+    for (const std::string& name : datacenters) out.push_back({lost_datacenter.with(name), "datacenter=" + name});
   for (SurveyedLoss& loss : out) loss.outcome.runs = 0;
   return out;
 }
@@ -104,10 +112,16 @@ class LossPlayer {
 }  // namespace
 
 std::optional<LossScope> scope_of(const std::string& what) {
-  if (what.starts_with("node ") || what.starts_with("server ")) return LossScope::machine;
-  if (what.starts_with("rack ")) return LossScope::rack;
-  if (what.starts_with("datacenter ")) return LossScope::datacenter;
+  if (lost_node.matches(what) || lost_server.matches(what)) return LossScope::machine;
+  if (lost_rack.matches(what)) return LossScope::rack;
+  if (lost_datacenter.matches(what)) return LossScope::datacenter;
   return std::nullopt;
+}
+
+std::string name_of_lost(const std::string& what) {
+  for (const core::base::Phrase& kind : {lost_node, lost_server, lost_rack, lost_datacenter})
+    if (const auto name = kind.subject_in(what)) return std::string(*name);
+  return "";
 }
 
 std::expected<std::vector<SurveyedLoss>, std::string> survey(const Replica& replica, const Plot& plot,

@@ -39,6 +39,8 @@ BOOST_DESCRIBE_STRUCT(SurveyedLoss, (), (what, kill, outcome, same_as, remedy))
 enum class LossScope { machine, rack, datacenter };
 /// Returns nullopt if `what` is not a SurveyedLoss::what.
 std::optional<LossScope> scope_of(const std::string& what);
+/// Returns the name in a SurveyedLoss::what, such as "r3".
+std::string name_of_lost(const std::string& what);
 
 class Likeness;
 

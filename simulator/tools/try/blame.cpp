@@ -5,9 +5,12 @@
 #include <fmt/format.h>
 #include <array>
 
+#include "core/api/overview/causes.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/event_reason.hpp"
 #include "core/model/kept_data.hpp"
 #include "core/scheduler/constraint.hpp"
+#include "core/scheduler/metric_keys.hpp"
 #include "io-sim/world.hpp"
 #include "simulator/scenario/needs/job_traits.hpp"
 
@@ -35,21 +38,24 @@ bool has_single_writer(const model::VolumeRequest& volume) {
   return !volume.per_alloc && volume.type == "csi" && volume.access_mode.starts_with("single-node");
 }
 
-// Returns the event that best tells why a task does not run: the first that is an error, or else the last.
-std::string task_trouble(const model::Allocation& alloc) {
+// Returns the diagnosis of the allocation's tasks, or else the last event of a task that waits.
+std::string task_trouble(const Evidence& seen, const model::Allocation& alloc) {
+  auto cause = core::api::task_cause(alloc, core::WallTime{io_sim::world_began_unix_ns} + seen.step.ends);
+  if (!cause) cause = core::api::past_task_cause(alloc);
+  if (!cause) cause = core::api::prestart_wait(alloc);
+  if (cause) return cause->text;
   std::string waiting;
-  for (const auto& [name, task] : alloc.task_states) {
-    for (const model::TaskEvent& event : task.events)
-      if (event.fails_task || event.type.contains("Fail") || event.type == "Restart Signaled")
-        return fmt::format(R"(task "{}": {})", name, event.display_message);
+  for (const auto& [name, task] : alloc.task_states)
     if (task.state == model::TaskRunState::pending && !task.events.empty() &&
         (waiting.empty() || task.events.back().type != "Received"))
       waiting = fmt::format(R"(task "{}" waits: {})", name, task.events.back().display_message);
-  }
   return waiting;
 }
 
 Blame blame_for_placement(const Evidence& seen, const std::string& failure) {
+  namespace key = core::scheduler::metric_key;
+  const auto& metrics = seen.record.after.placement_metrics;
+  const auto metric = metrics.contains(seen.group.name) ? metrics.at(seen.group.name) : model::AllocMetric{};
   for (const model::Constraint& one : constraints_of(seen.job, seen.group)) {
     const std::string text = fmt::format("{} {} {}", one.l_target, one.operand, one.r_target);
     if (core::scheduler::Target(one.l_target).is_unique() && !core::scheduler::looks_at_allocations(one) &&
@@ -57,14 +63,15 @@ Blame blame_for_placement(const Evidence& seen, const std::string& failure) {
       return {"pinned", fmt::format(R"(the constraint "{}" allows no other node)", text), ""};
   }
   for (const model::Port& port : ports_of(seen.group))
-    if (port.value > 0 && failure.contains("port collision") && failure.contains(std::to_string(port.value)))
+    if (metric.dimension_exhausted.contains(key::static_port.with(fmt::format("{}={}", port.label, port.value))))
       return {"static_port", fmt::format("static port {} is taken on every node that fits", port.value),
               "use a dynamic port"};
   const auto* const sticky = find_volume(seen.group, [](const model::VolumeRequest& one) { return one.sticky; });
   if (sticky != nullptr && !seen.step.node.empty())
     return {"sticky_volume", fmt::format(R"(the sticky volume "{}" is on that node)", sticky->source), ""};
   if (const auto* const volume = find_volume(seen.group, has_single_writer);
-      volume != nullptr && failure.contains("CSI"))
+      volume != nullptr &&
+      std::ranges::any_of(metric.constraint_filtered, [](const auto& one) { return key::is_about_csi(one.first); }))
     return {"single_node_volume", fmt::format(R"(the volume "{}" is {})", volume->source, volume->access_mode),
             seen.step.node.empty() ? "run one instance, or give each its own volume with per_alloc" : ""};
   return {"unplaced", "no node fits: " + failure, ""};
@@ -130,7 +137,7 @@ Blame blame_for_outage(const Evidence& seen) {
     return {"no_spread", fmt::format("all {} instances were on that node", seen.serving_before()),
             "add a spread or a distinct_hosts constraint"};
   const std::string reason = seen.restart_reason();
-  if (reason.starts_with("Template"))
+  if (model::event_reason(reason) == model::EventReason::template_restart)
     return {"template_restart", "a template changed, and restarted the instances together",
             R"(set its max_parallel = 1, or change_mode = "signal")"};
   return reason.empty() ? Blame{} : Blame{"restart", "its tasks were restarted: " + reason, ""};
@@ -164,9 +171,9 @@ Blame blame_for_shortfall(const Evidence& seen) {
     }
   const Instance* const troubled = find_after(seen, [&](const model::Allocation& one) {
     const model::Allocation* const earlier = seen.before(one.id);
-    return (earlier == nullptr || !earlier->terminal()) && !task_trouble(one).empty();
+    return (earlier == nullptr || !earlier->terminal()) && !task_trouble(seen, one).empty();
   });
-  if (troubled != nullptr) return {"task_fails", task_trouble(*troubled->alloc), ""};
+  if (troubled != nullptr) return {"task_fails", task_trouble(seen, *troubled->alloc), ""};
   if (runs_on_every_node(seen.job) && seen.on_the_node() > 0) return {"one_node", "the job fits on only one node", ""};
   return {};
 }

@@ -50,8 +50,11 @@ void read_evaluations(const core::state::State& state, const std::string& name_s
     return true;
   });
   if (!latest) return;
-  for (const auto& [group, metric] : latest->failed_tg_allocs)
-    view.placement_failures[group] = report::placement_failure_text(metric);
+  for (const auto& [group, metric] : latest->failed_tg_allocs) {
+    view.placement_failures[group] =
+        report::placement_failure_text(state.job(name_space, view.job_id).get(), group, metric);
+    view.placement_metrics[group] = metric;
+  }
 }
 
 }  // namespace

@@ -36,6 +36,8 @@ struct JobView {
   /// The job that is looked at, which may be a child. Empty if there is none yet.
   std::string job_id{};
   std::string periodic_child{};  // the ID of a dispatched job that still has to be launched
+  /// The facts behind `placement_failures`.
+  std::map<std::string, core::model::AllocMetric> placement_metrics{};
 
   template <class Predicate>
   std::int64_t count(const std::string& group, Predicate matches) const {

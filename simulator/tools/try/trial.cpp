@@ -58,10 +58,9 @@ class Planner {
     RunResult out = scenario ? run_once(*scenario, options) : RunResult{.error = scenario.error()};
     if (out.error.empty()) return out;
     // The place in a scenario that the user has not seen is of no use.
-    constexpr std::string_view rejection = "the agent rejected the job";
     const std::string why = out.error.substr(out.error.find(": ") == std::string::npos ? 0 : out.error.find(": ") + 2);
-    refusal_ = why.starts_with(rejection) ? Refusal{Refusal::Kind::invalid, why}
-                                          : Refusal{Refusal::Kind::unsupported, "no scenario could be derived: " + why};
+    refusal_ = out.has_rejected_job ? Refusal{Refusal::Kind::invalid, why}
+                                    : Refusal{Refusal::Kind::unsupported, "no scenario could be derived: " + why};
     return out;
   }
 

@@ -175,7 +175,7 @@ class Effects(Rehearsing):
         job = support.job("app", more='namespace = "shop"')
         self.refused("is not allowed", "-run", self.write("app.nomad", job))
         said = self.rehearse(1, "-run", self.write("app.nomad", job.replace("raw_exec", "podman")), "-expect", "room")
-        self.assertIn("missing driver podman", said)
+        self.assertIn("a driver (podman) is missing", said)
 
 
 class SharedMachine(Rehearsing):

@@ -66,7 +66,7 @@ class Stories(Rehearsing):
         self.assertGreater(groups["web"]["BelowCountFor"], 7e9, "the real heartbeat_grace must pass")
         self.assertNotIn("db", groups)
         said = self.rehearse(1, "-kill", "big", "-seeds", "3", "-expect", "room", "-expect", "web >= 2")
-        self.assertIn("1 in 3 of 3 runs: memory exhausted on 1 node", said)
+        self.assertIn("1 in 3 of 3 runs: there is not enough free memory", said)
         self.assertIn("FAILED in 3 of 3 runs: room: db.work cannot be placed", said)
         self.assertIn("HELD: web >= 2", said)
         said = self.rehearse(4, "-kill", "big", "-for", "1s", "-expect", "room")
@@ -101,9 +101,10 @@ class Stories(Rehearsing):
         self.assertEqual((groups["web"]["Lost"], groups["web"]["Lowest"], groups["web"]["After"]), (2, 1, 2))
         self.assertIn("Failed due to", self.rehearse(1, "-run", changed, "-fails", "-for", "15m", "-expect", "deployed"))
         other = self.write("other.nomad", support.job("other").replace("raw_exec", "podman"))
-        self.assertIn('"missing driver podman" excludes 2 nodes', self.rehearse(1, "-run", other, "-expect", "room"))
+        self.assertIn("a driver (podman) is missing or unhealthy on 2 nodes",
+                      self.rehearse(1, "-run", other, "-expect", "room"))
         gpu = self.write("gpu.nomad", support.job("gpu").replace("memory = 10", 'memory = 10\n device "gpu" {}'))
-        self.assertIn('"missing devices" excludes 2 nodes', self.rehearse(1, "-run", gpu, "-expect", "room"))
+        self.assertIn(") are missing or unhealthy on 2 nodes", self.rehearse(1, "-run", gpu, "-expect", "room"))
 
     def rollouts(self):
         at_once = support.job("plain", group="update {\n max_parallel = 0\n }")
@@ -122,7 +123,7 @@ class Stories(Rehearsing):
         self.assertEqual([loss["What"] for loss in losses[:3]], ["datacenter dc1", "node big", "rack rack-big"])
         self.assertEqual(len(losses), 9)
         said = self.rehearse(1, "-survey", "-for", "1m", "-expect", "room")
-        self.assertRegex(said, r"node big +no room for db.work \(memory exhausted")
+        self.assertRegex(said, r"node big +no room for db.work \(there is not enough free memory")
 
     def archive(self):
         path = os.path.join(self.folder, "state.snap")
@@ -140,7 +141,7 @@ class Stories(Rehearsing):
                  "expect:\n  - {job: db, running: 1}\n  - {job: third, running: 1}\n")
         said = self.rehearse(0, self.write("story.yaml", story))
         self.assertIn("10s  big loses power", said)
-        self.assertIn("1 temporarily: memory exhausted", said)
+        self.assertIn("1 temporarily: there is not enough free memory", said)
         self.rehearse(1, self.write("story.yaml", story.replace(", for: 1m", "")))
         self.write("sized.nomad", 'variable "n" { default = 1 }' + support.job("third", count="var.n"))
         sized = story.replace("third.nomad", "sized.nomad, vars: {n: 2}").replace("third, running: 1", "third, running: 2")

@@ -274,8 +274,26 @@ class Advice(Simulation):
         self.play(HELD, text, cluster={"config": settings}, expect=[{"job": "web", "running": 1}])
 
     def test_a_failed_expectation_has_its_cause(self):
-        self.play(FAILED, job(constraint("attr.cpu.arch", "arm64")), "excluded by filter", "`attributes: {cpu.arch: VALUE}`",
+        self.play(FAILED, job(constraint("attr.cpu.arch", "arm64")), "is not met on", "`attributes: {cpu.arch: VALUE}`",
                   expect=[{"job": "web", "running": 1}])
+
+    def test_a_condition_about_a_job_has_its_cause(self):
+        picky = job(constraint("attr.cpu.arch", "arm64"))
+        self.play(FAILED, picky, "`attributes: {cpu.arch: VALUE}`", expect=[{"always": "job web running >= 1", "from": "20s"}])
+        self.play(FAILED, job('type = "batch"'), "`tasks: {web/app: {runs: 5s}}`", expect=[{"job": "web", "complete": 1}])
+
+    def test_advice_follows_the_obstacle_and_not_its_words(self):
+        two = [{"job": "web", "running": 2}]
+        self.play(FAILED, job(group='count = 2\nnetwork {\nport "a" { static = 80 }\n}'), "more `clients`", expect=two)
+        self.play(FAILED, job(group="count = 2\nconstraint { distinct_hosts = true }"), "more `clients`", expect=two)
+        self.assertNotIn("more `clients`", self.play(FAILED, job(constraint("meta.team", "port collision")), expect=two))
+
+    def test_a_command_that_places_nothing_has_advice(self):
+        self.play(FAILED, job(task="resources { memory = 90000 }"), "COMMAND fell", "a larger `memory_mb`",
+                  timeline=[{"at": "15s", "operator": "job run web.nomad"}])
+
+    def test_a_missing_template_file_has_advice(self):
+        self.play(UNPROVEN, job(task='template {\nsource = "local/in"\ndestination = "local/out"\n}'), "`writes` in `tasks`")
 
     def test_count_has_its_cause(self):
         text = job(config='image = "a"\ncap_add = ["sys_admin"]')

@@ -305,7 +305,7 @@ class Input(Trying):
         self.assertEqual(self.assert_blames(text, 0, [], "--device", "nvidia/gpu/T4,memory=16GiB")["clients"], 5)
         self.assertEqual(self.assert_blames(text, 0, [], "--device", "nvidia/gpu/T4,count=2,memory=16384 MiB")["clients"], 3)
         ran = self.simulate("try", "web.nomad", "--device", "nvidia/gpu/K80,memory=12GiB")
-        self.assertIn("missing devices", ran.stdout)
+        self.assertIn("the devices (1 of gpu with constraints) are missing", ran.stdout)
         self.assertNotEqual(ran.returncode, 0)
         for wrong in ("gpu", "nvidia/gpu/T4,count=0", "nvidia/gpu/T4,count=many", "nvidia/gpu/T4,memory"):
             ran = self.simulate("try", "web.nomad", "--device", wrong)
