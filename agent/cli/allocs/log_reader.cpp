@@ -22,8 +22,9 @@ std::int64_t log_file_number(std::string_view name) {
 
 }  // namespace
 
-std::expected<void, ApiError> read_log_frames(Api& api, const std::string& alloc_id, const Query& query,
+std::expected<void, ApiError> read_log_frames(Api& api, const std::string& alloc_id, Query query,
                                               const std::function<bool(const LogFrame&)>& take) {
+  query["until_end"] = "true";
   boost::json::stream_parser parser;
   boost::system::error_code error;
   auto result = api.stream("/v1/client/fs/logs/" + url_escaped(alloc_id), query, [&](std::string_view bytes) {
@@ -49,7 +50,6 @@ LogReader::Result LogReader::read_frames(std::optional<std::int64_t> from_end, b
   const Query query{{"task", source_.task},
                     {"type", source_.type},
                     {"follow", follow ? "true" : "false"},
-                    {"until_end", "true"},
                     {"origin", from_end ? "end" : "start"},
                     {"offset", std::to_string(from_end.value_or(0))}};
   return read_log_frames(api_, source_.alloc_id, query, take);

@@ -22,7 +22,7 @@ struct LogFrame {
 };
 
 /// Reads a log until it ends or `take` returns false. Heartbeats keep a proxy from closing the stream of a quiet task.
-std::expected<void, ApiError> read_log_frames(Api& api, const std::string& alloc_id, const Query& query,
+std::expected<void, ApiError> read_log_frames(Api& api, const std::string& alloc_id, Query query,
                                               const std::function<bool(const LogFrame&)>& take);
 
 class LogReader {
