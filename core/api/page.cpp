@@ -17,6 +17,7 @@ constexpr std::uint64_t offered_row_steps = 8;
 constexpr base::Cost kept_row_cost{40, 192};
 // The length of a list is estimated from its first rows.
 constexpr std::size_t sampled_rows = 256;
+constexpr std::size_t sampled_rows_of_page = 8;
 constexpr std::size_t max_reserved_bytes = std::size_t{32} << 20U;
 
 // Orders keys as the state does: "prod" comes before "prod-eu", although "prod-eu.id" sorts before "prod.id".
@@ -33,9 +34,10 @@ JsonList::JsonList(const Call& call) : budget_(&call.budget), writer_(call.query
 bool JsonList::add(describe::JsonView row) {
   const std::size_t before = writer_.size();
   writer_.add_item(row);
-  if (++rows_ == sampled_rows && expected_rows_ > sampled_rows)
+  const std::size_t sample = expected_rows_ > sampled_rows ? sampled_rows : sampled_rows_of_page;
+  if (++rows_ == sample && expected_rows_ > sample)
     writer_.reserve(std::min<std::uint64_t>(
-        {writer_.size() / sampled_rows * expected_rows_ * 11 / 10, max_reserved_bytes, budget_->limit().bytes / 2}));
+        {writer_.size() / sample * expected_rows_ * 11 / 10, max_reserved_bytes, budget_->limit().bytes / 2}));
   return spend_on_text(*budget_, writer_.size() - before);
 }
 
@@ -54,6 +56,7 @@ std::expected<Page, Answer> Page::of(const Call& call, Order order, From from) {
   out.order_ = order == Order::by_creation && !call.query.get("prefix").empty() ? Order::by_key : order;
   out.from_ = from;
   out.per_page_ = *per_page;
+  if (*per_page <= sampled_rows) out.list_.expect(*per_page);
   out.reverse_ = call.query.flag("reverse") != (order == Order::newest_first);
   out.filter_ = std::move(*filter);
   if (auto error = out.read_order(call)) return std::unexpected(failure(400, std::move(*error)));
