@@ -104,4 +104,10 @@ bool is_only_serving(const Allocation& alloc, const ServiceInstance& instance) {
   return std::get<2>(best);
 }
 
+std::string check_words(const std::string& check, const std::string& service) {
+  const std::string of_service = "of service \"" + service + '"';
+  return check == "service: \"" + service + "\" check" ? "check " + of_service
+                                                       : "check \"" + check + "\" " + of_service;
+}
+
 }  // namespace core::model

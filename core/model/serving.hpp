@@ -34,6 +34,9 @@ Listing reported_listing_of(const Allocation& alloc, const ServiceInstance& inst
 /// Whether the instance's service has `only_serving`.
 bool is_only_serving(const Allocation& alloc, const ServiceInstance& instance);
 
+/// Names a check for people. One without a name of its own has a name that only repeats its service.
+std::string check_words(const std::string& check, const std::string& service);
+
 inline bool is_lost_or_unknown(const Allocation& alloc) {
   return alloc.client_status == ClientStatus::lost || alloc.client_status == ClientStatus::unknown;
 }

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "agent/cli/output/columns.hpp"
+#include "core/model/serving.hpp"
 
 namespace agent::cli {
 namespace {
@@ -30,7 +31,7 @@ std::set<std::string> reasons_not_to_serve(const Json& alloc) {
   std::set<std::string> out;
   for (const Json& check : items(alloc, "UnhealthyChecks"))
     if (status != "serving" && !truth(check, "Ignored"))
-      out.insert(fmt::format(R"(check "{}" of service "{}" {})", text(check, "Check"), text(check, "Service"),
+      out.insert(fmt::format("{} {}", core::model::check_words(text(check, "Check"), text(check, "Service")),
                              truth(check, "Pending")    ? "has not passed yet"
                              : truth(check, "Flapping") ? "is flapping"
                                                         : "fails"));

@@ -45,17 +45,11 @@ CauseFacts check_facts(const model::Allocation& alloc) {
   return {.reason = "check", .service = worst_check(alloc).service, .check = worst_check(alloc).check};
 }
 
-// A check without a name gets one that repeats its service.
-std::string check_words(const std::string& check, const std::string& service) {
-  if (check == fmt::format("service: \"{}\" check", service)) return fmt::format("check of service \"{}\"", service);
-  return fmt::format(R"(check "{}" of service "{}")", check, service);
-}
-
 Problem check_problem(const model::Allocation& alloc) {
   const model::UnhealthyCheck& worst = worst_check(alloc);
   return alloc_problem(alloc, cause_of("check-failing", "",
                                        fmt::format(R"(Group "{}" is running, but the {} {}.)", alloc.task_group,
-                                                   check_words(worst.check, worst.service),
+                                                   model::check_words(worst.check, worst.service),
                                                    worst.pending    ? "has not passed since its task started"
                                                    : worst.flapping ? "fails now and then"
                                                                     : "fails"),
@@ -101,7 +95,7 @@ TaskCause unhealthy_cause(const model::Allocation& alloc) {
       if (waited_for_checks(alloc)) out.facts.reason = "check";
     }
   if (!out.facts.check.empty())
-    out.text = fmt::format("The {} did not pass in time.", check_words(out.facts.check, out.facts.service));
+    out.text = fmt::format("The {} did not pass in time.", model::check_words(out.facts.check, out.facts.service));
   return out;
 }
 
@@ -195,11 +189,14 @@ std::optional<Problem> AllocJudge::deployment_problem(const model::Allocation& a
   started = std::max(started, WallTime{deployment_->create_time});
   if (call_.now.wall < started + needed + health_report_grace) return std::nullopt;
   TaskCause cause = cause_of("unhealthy/stuck", "", "", started.unix_ns, check_facts(alloc));
-  const std::string what = cause.facts.check.empty() ? "it has not been healthy"
-                                                     : fmt::format("the {} has not passed",
-                                                                   check_words(cause.facts.check, cause.facts.service));
-  cause.text = fmt::format("Group \"{}\" is running, but {} continuously for {}.", alloc.task_group, what,
-                           describe::duration_text(needed));
+  const std::string what =
+      cause.facts.check.empty()
+          ? "it has not been healthy"
+          : fmt::format("the {} has not passed", model::check_words(cause.facts.check, cause.facts.service));
+  const bool has_never_passed = !cause.facts.check.empty() && worst_check(alloc).pending;
+  cause.text =
+      fmt::format("Group \"{}\" is running, but {} {}.", alloc.task_group, what,
+                  has_never_passed ? "since its task started" : "continuously for " + describe::duration_text(needed));
   return alloc_problem(alloc, std::move(cause));
 }
 

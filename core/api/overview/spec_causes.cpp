@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <re2/re2.h>
 #include <boost/json/serialize.hpp>
 
@@ -31,10 +32,32 @@ void test_env_templates(const model::Task& task, const std::string& settings, Pr
     const std::string file = one.dest_path.substr(one.dest_path.rfind('/') + 1);
     // A file that the task's settings name is meant to be read.
     const bool is_named = file != "env" && settings.contains(file);
-    if (std::string name; !one.envvars && file.ends_with("env") && !is_named && !settings.contains(one.dest_path) &&
-                          RE2::PartialMatch(one.embedded_tmpl, assignment, &name))
-      return add_finding(problem, fmt::format(R"(The template "{}" sets {}, but only in a file.)", one.dest_path, name),
-                         "To put its lines into the task's environment, add env = true to the template block.");
+    if (one.envvars || !file.ends_with("env") || is_named || settings.contains(one.dest_path)) continue;
+    re2::StringPiece rest(one.embedded_tmpl);
+    std::vector<std::string> names;
+    for (std::string name; names.size() < 3 && RE2::FindAndConsume(&rest, assignment, &name);) names.push_back(name);
+    if (names.size() == 3) names.back() = "more";
+    if (!names.empty())
+      return add_finding(
+          problem,
+          fmt::format(R"(The template "{}" sets {}, but only in a file.)", one.dest_path, fmt::join(names, " and ")),
+          "To put its lines into the task's environment, add env = true to the template block.");
+  }
+}
+
+// Compose fills such a reference from the shell or from .env. Other tasks may inherit the variable from their agent.
+void test_references(const model::Task& task, Problem& problem) {
+  static const RE2 reference(R"re(\$\{([A-Z][A-Z0-9_]*)\})re");
+  if ((task.driver != "docker" && task.driver != "podman") ||
+      std::ranges::any_of(task.templates, &model::Template::envvars))
+    return;
+  for (const auto& [key, value] : task.env) {
+    re2::StringPiece rest(value);
+    for (std::string name; RE2::FindAndConsume(&rest, reference, &name);)
+      if ((name == key || !task.env.contains(name)) && !name.starts_with("NOMAD_") && !name.starts_with("VAULT_") &&
+          !name.starts_with("CONSUL_"))
+        return add_finding(problem, fmt::format("{} refers to ${{{}}}, which the job does not define.", key, name),
+                           "The shell that submits a job does not fill it in. Use a variable block or a secret block.");
   }
 }
 
@@ -70,6 +93,7 @@ void test_task_spec(const Call& call, const model::TaskGroup& group, const model
   if (!call.budget.spend(cost)) return;
   test_loopback(group, task, problem);
   test_env_templates(task, settings, problem);
+  test_references(task, problem);
   test_port_variables(group, task, settings, problem);
 }
 

@@ -412,6 +412,7 @@ TEST_F(Overview, TheIndexWaitsForAChangeOfAnyTable) {
 }
 
 TEST_F(Overview, NamesLikelyMistakesInTheBlockOfAFailingTask) {
+  fill();
   const auto cause_with = [&](const std::string& of_task, const std::string& mode = "host") {
     write("DELETE", "/v1/job/app?purge=true");
     const Answer answer = write(
@@ -427,10 +428,15 @@ TEST_F(Overview, NamesLikelyMistakesInTheBlockOfAFailingTask) {
   const std::string local = R"("Env": {"DB": "postgres://me:secret@localhost/db"})";
   EXPECT_THAT(cause_with(local), EndsWith("2 times. DB names localhost, which is only the task's own container."));
   EXPECT_THAT(cause_with(local, "bridge"), EndsWith("2 times."));
-  const std::string file = R"("Templates": [{"DestPath": "secrets/app.env", "EmbeddedTmpl": "# keys\nKEY=secret")";
-  EXPECT_THAT(cause_with(file + "}]"), EndsWith(R"(The template "secrets/app.env" sets KEY, but only in a file.)"));
+  const std::string file =
+      R"("Templates": [{"DestPath": "secrets/app.env", "EmbeddedTmpl": "# keys\nKEY=secret\nURL=x")";
+  EXPECT_THAT(cause_with(file + "}]"),
+              EndsWith(R"(The template "secrets/app.env" sets KEY and URL, but only in a file.)"));
   EXPECT_THAT(cause_with(file + R"(, "Envvars": true}])"), EndsWith("2 times."));
   EXPECT_THAT(cause_with(file + R"(}], "Env": {"ENV_FILE": "/secrets/app.env"})"), EndsWith("2 times."));
+  EXPECT_THAT(cause_with(R"("Env": {"KEY": "${KEY}"})"),
+              EndsWith("KEY refers to ${KEY}, which the job does not define."));
+  EXPECT_THAT(cause_with(R"("Env": {"A": "${B}/${NOMAD_JOB_ID}/${meta.rack}", "B": "b"})"), EndsWith("2 times."));
   EXPECT_THAT(cause_with(R"("Env": {"PORT": "${NOMAD_PORT_web}"})"), EndsWith(R"(but its group has no port "web".)"));
   EXPECT_THAT(cause_with(R"("Env": {"PORT": "${NOMAD_PORT_my_http}"})"), EndsWith("2 times."));
 }
@@ -438,6 +444,7 @@ TEST_F(Overview, NamesLikelyMistakesInTheBlockOfAFailingTask) {
 TEST_F(Overview, AWaitForAJobThatDoesNotExistIsAProblemBeforeItsTimeout) {
   register_app("batch");
   model::Job job = *view.held.job("default", "app");
+  write("DELETE", "/v1/job/app?purge=true");
   job.id = job.name = "next";
   job.dependencies.emplace().jobs.push_back({.name = "migrations"});
   const Answer answer =

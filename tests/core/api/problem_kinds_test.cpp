@@ -91,6 +91,11 @@ class Troubles : public Api {
     ASSERT_EQ(answer.status, 200) << answer.body;
     eval_id = boost::json::parse(answer.body).at("EvalID").as_string();
   }
+  void end_eval() {
+    model::Evaluation eval = *view.held.eval(eval_id);
+    eval.status = model::EvalStatus::complete;
+    apply(state::UpdateEvals{{eval}, now.wall});
+  }
   std::string dispatch() {
     return std::string(
         boost::json::parse(write("PUT", "/v1/job/app/dispatch", "{}").body).at("DispatchedJobID").as_string());
@@ -207,6 +212,13 @@ std::map<std::string_view, std::function<void(Troubles&)>> troubles() {
          t.report(t.place(), running, {"Started"});
          t.apply(state::UpdateNodeStatus{t.node_id, model::NodeStatus::down, {}, {}, t.now.wall});
        }},
+      {"service-ended",
+       [](Troubles& t) {
+         model::Allocation alloc = t.place();
+         t.end_eval();
+         alloc.client_status = model::ClientStatus::complete;
+         t.apply(state::UpdateAllocsFromClient{{alloc}, {}, t.now.wall});
+       }},
       {"scheduling-failed",
        [](Troubles& t) {
          t.add_job();
@@ -235,10 +247,9 @@ std::map<std::string_view, std::function<void(Troubles&)>> troubles() {
       {"run-failed",
        [](Troubles& t) {
          t.apply(state::SetClusterMetadata{"cluster", t.now.wall, true});
-         t.add_job();
+         t.add_job(R"("Type": "batch",)", R"("ReschedulePolicy": {"Attempts": 0, "Unlimited": false},)");
          model::Job job = *t.view.held.job("default", "app");
          job.id = "nightly";
-         job.type = "batch";
          job.periodic = {.enabled = true, .spec = "0 2 * * *", .spec_type = "cron"};
          t.apply(state::RegisterJob{job, {}, {}, t.now.wall});
          job.parent_id = std::exchange(job.id, "nightly/periodic-1");
@@ -278,7 +289,12 @@ std::map<std::string_view, std::function<void(Troubles&)>> troubles() {
       {"ca-expired", [](Troubles& t) { t.expire(warning::ca_ends, -1h); }},
       {"two-voters", [](Troubles& t) { t.manage(), t.two_voters = true; }},
       {"renewal-failed", [](Troubles& t) { t.manage(1h); }},
-      {"removal-unfinished", [](Troubles& t) { t.manage(), t.apply(state::RemoveMember{"s", true}); }},
+      {"removal-unfinished",
+       [](Troubles& t) {
+         t.manage();
+         t.apply(state::RemoveMember{"s", true});
+         t.view.troubled = {{.name = "s.global", .is_working = true, .is_peer = false}};
+       }},
   };
 }
 
