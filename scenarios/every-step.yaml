@@ -14,11 +14,11 @@ timeline:
   - {at: 53s, operator: var put nomad/jobs/storefront password=swordfish, exit: 0}
   - {at: 58s, operator: volume create volumes/csi.hcl, exit: 0}
   - {at: 60s, run: jobs/storefront.nomad}
-  - {after: step done, from: 60s, to: 66s, skip: 0..45, restart: it}
-  - {after: step done, from: 60s, to: 66s, skip: 0..45, engine_restart: it}
-  - {after: step done, from: 60s, to: 66s, skip: 0..45, engine_restart: it, live_restore: true}
-  - {after: step done, from: 60s, to: 66s, skip: 0..45, reboot: it}
-  - {after: step done, from: 60s, to: 66s, skip: 0..45, power_loss: it, for: 1s}
+  - {after: step done, from: 60s, to: 66s, skip: 0..48, restart: it}
+  - {after: step done, from: 60s, to: 66s, skip: 0..48, engine_restart: it}
+  - {after: step done, from: 60s, to: 66s, skip: 0..48, engine_restart: it, live_restore: true}
+  - {after: step done, from: 60s, to: 66s, skip: 0..48, reboot: it}
+  - {after: step done, from: 60s, to: 66s, skip: 0..48, power_loss: it, for: 1s}
   - {at: 230s, operator: "operator api '/v1/allocations?filter=ClientStatus==running%20and%20JobID==storefront'", says: '"Healthy":true'}
 until: 231s
 settle: 12m

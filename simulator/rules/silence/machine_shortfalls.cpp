@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "core/state/arrivals.hpp"
 #include "simulator/rules/silence/shortfall.hpp"
 #include "simulator/worlds/cluster/serving.hpp"
 
@@ -75,6 +76,8 @@ std::vector<Shortfall> shortfalls_of_machines(const RegionSight& region) {
     if (!known.is_peer && known.node != nullptr &&
         known.node->scheduling_eligibility != core::model::Eligibility::eligible)
       one.waived = "the node is ineligible";
+    if (!known.is_peer && known.node != nullptr && core::state::is_awaited(*known.node))
+      one.waived = "the node is still in the cluster whose state was imported";
   }
   return out;
 }

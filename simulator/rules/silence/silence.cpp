@@ -211,6 +211,11 @@ class SilenceRule final : public Rule {
     const TrueTime since = world_.now() - time_to_resolve - 2 * clock_error_;
     const auto job = state_.job(name.first, name.second);
     if (job == nullptr || job->runs_to_completion() || job_short_at_[name] > since) return false;
+    // What has made its version fail may still be true.
+    if (const auto deployment = state_.latest_deployment(name.first, name.second);
+        deployment != nullptr && deployment->status == core::model::DeploymentStatus::failed &&
+        deployment->job_version == job->version)
+      return false;
     // The nodes on which a system job cannot be placed are no shortfall, because only the scheduler knows them.
     bool is_steady = !job->is_per_node();
     state_.allocs_of_job(name.first, name.second, [&](const auto& alloc) {
