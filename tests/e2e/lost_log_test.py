@@ -39,7 +39,7 @@ class LostLogTest(support.TestCase):
             file.write("the beginning of a snapshot")
         lost.start().answers()
         wait_until(lambda: node_id(lost) != old, "it has another id")  # it answers before its disk is read
-        self.assertIn("starts with a new ID", lost.output())
+        wait_until(lambda: "starts with a new ID" in lost.output(), "it has logged why")
         wait_until(lambda: raft_peers(cluster.leader()).get(node_id(lost)), "it votes again")
         self.assertNotIn(old, raft_peers(cluster.leader()))
         cluster.caught_up(lost)

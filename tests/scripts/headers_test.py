@@ -16,7 +16,7 @@ class HeadersTest(checkout.TestCase):
         self.copy("scripts/check", "scripts/headers.py", "scripts/cpp_files.py", "scripts/capacity.py")
         for other in ("build", "format"):
             self.program(f"scripts/{other}", "")
-        for other in ("layering", "aliases", "helpers", "purity", "levels"):
+        for other in ("layering", "aliases", "helpers", "sentences", "purity", "levels"):
             self.write(f"scripts/{other}.py", "")
         # The build's precompiled header would hide the missing include in BAD.
         precompiled = self.write("build/release/cmake_pch.hxx", "#include <cstddef>\n")

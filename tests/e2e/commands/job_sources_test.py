@@ -74,7 +74,7 @@ class JobSourcesTest(support.TestCase):
         self.assertEqual(self.registered(checked + "sha256:" + hashlib.sha256(JOB.encode()).hexdigest()), "nobody")
         for url, cause in [(checked + "sha256:00", "did not match"), (checked + "crc:00", "where TYPE is md5"),
                            (site + "/none", "bad response code: 404"), (site + "/circle", "after 10 redirects"),
-                           (site + "/file", "expected http or https")]:
+                           (site + "/file", 'unsupported protocol scheme "file"')]:
             errors = self.refusal(url)
             self.assertIn(cause, errors)
             self.assertNotIn("hidden", errors)

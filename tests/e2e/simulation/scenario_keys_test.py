@@ -293,7 +293,7 @@ class Advice(Simulation):
                   timeline=[{"at": "15s", "operator": "job run web.nomad"}])
 
     def test_a_missing_template_file_has_advice(self):
-        self.play(UNPROVEN, job(task='template {\nsource = "local/in"\ndestination = "local/out"\n}'), "`writes` in `tasks`")
+        self.play(FAILED, job(task='template {\nsource = "local/in"\ndestination = "local/out"\n}'), "`writes` in `tasks`")
 
     def test_count_has_its_cause(self):
         text = job(config='image = "a"\ncap_add = ["sys_admin"]')

@@ -143,7 +143,7 @@ class PageTest(InBrowser):
         self.browser.open(page)
         self.shot("unproven")
         self.assertEqual(self.texts("#verdict"), ["UNPROVEN"])
-        self.assertIn(f"job {name} was never placed: No nodes", self.texts("#verdict-line")[0])
+        self.assertIn(f"job {name} was never placed: no node", self.texts("#verdict-line")[0])
         self.assertEqual(self.browser.run("run.jobs.map(job => job.name)"), [name])
         self.assertEqual(self.browser.run("document.images.length"), 0)
         self.assertEqual(self.browser.run("story.filter(line => line.tone === 'fault').length"), 0)

@@ -139,6 +139,8 @@ const std::map<std::string_view, std::string_view> refusals_of_routes{
     {"GET /v1/cluster/tokens", "cluster init"},
     {"PUT /v1/cluster/tokens", "cluster init"},
     {"DELETE /v1/cluster/token/:id", "cluster init"},
+    // The server has no webhook.
+    {"PUT /v1/operator/webhook/test", "problem_webhook_url"},
     // The cluster has nothing to rebalance.
     {"GET /v1/operator/rebalance", "no rebalance"},
     {"DELETE /v1/operator/rebalance", "no rebalance"},
