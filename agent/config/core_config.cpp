@@ -266,6 +266,7 @@ core::client::Config client_config(const AgentConfig& config, const Addresses& a
     out.host_volumes[name] = {.name = name, .path = volume.path, .read_only = volume.read_only};
   out.volumes = volume_settings(config, alloc_dir);
   out.dns = dns_settings(config.client.dns, config.acl.enabled);
+  out.private_services = {config.client.private_services.enabled, config.client.private_services.allow_from};
   out.vaults = vaults_of_client(config);
   out.artifacts = fetch_limits(config.client.artifact);
   if (config.telemetry.collection_interval > core::Duration{})

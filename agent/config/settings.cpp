@@ -227,6 +227,10 @@ constexpr Setting rows[] = {
      "Name servers for other names, as `IP` or `IP:PORT`. Default: the container engine's or the host's."},
     {"client.dns.allow_from",
      "Addresses or CIDR ranges that may resolve services without being tasks, even with ACLs."},
+    {"client.private_services.enabled",
+     "Closes the ports of jobs to hosts outside the cluster. With `client.dns`, tasks also reach services by their "
+     "short names on their usual ports. Needs root and `nft` (not in Nomad)."},
+    {"client.private_services.allow_from", "Further addresses or CIDR ranges that may reach the ports of jobs."},
     {"client.max_kill_timeout", "Upper limit for a task's `kill_timeout`."},
     {"client.stop_grace",
      "How long the node's instances stay listed and are not replaced after its agent is stopped. If not set: "

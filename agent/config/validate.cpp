@@ -19,6 +19,7 @@
 #include "agent/config/vault.hpp"
 #include "core/artifact/url.hpp"
 #include "core/base/discovery_query.hpp"
+#include "core/base/subnet.hpp"
 #include "core/cloud/metadata.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
@@ -264,6 +265,10 @@ void check_client(const ClientConfig& client, Texts& out) {
   check_artifact(client.artifact, out);
   check_cloud(client, out);
   check_dns(client.dns, out);
+  for (const std::string& text : client.private_services.allow_from)
+    if (!core::base::Subnet::parse(text))
+      out.push_back(
+          fmt::format(R"(client.private_services.allow_from must be IP addresses or CIDR ranges; got "{}")", text));
   if (client.node_max_allocs < 0)
     out.push_back(fmt::format("client.node_max_allocs must not be negative; got {}", client.node_max_allocs));
   if (client.min_dynamic_port < 0 || client.max_dynamic_port > highest_port ||

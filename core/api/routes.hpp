@@ -58,6 +58,7 @@ Outcome job_periodic_force(Call& call);
 
 // nodes.cpp
 Outcome nodes_list(Call& call);
+Outcome node_addresses(Call& call);
 Outcome node_read(Call& call);
 Outcome node_allocations(Call& call);
 Outcome node_evaluate(Call& call);

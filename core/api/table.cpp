@@ -77,6 +77,7 @@ constexpr Route table[] = {
     {Method::get, "/v1/nodes", By::follower, node("read"), nodes_list, Waits::for_a_change},
     {Method::get, "/v1/queue/jobs", By::follower, in_namespace("list-jobs"), queue_jobs, Waits::for_a_change},
     {Method::get, "/v1/queue/status", By::follower, as_operator("read"), queue_status},
+    {Method::get, "/v1/nodes/addresses", By::follower, ByHandler{"node:read"}, node_addresses, Waits::for_a_change},
     {Method::get, "/v1/node/pools", By::follower, AnyToken{}, node_pools_list, Waits::for_a_change},
     {Method::put, "/v1/node/pools", By::authority, ByHandler{"node-pool:write"}, node_pool_write},
     {Method::get, "/v1/node/pool/:id/nodes", By::follower, in_pool("read"), node_pool_nodes, Waits::for_a_change},

@@ -12,6 +12,8 @@
 #include "core/client/devices/devices.hpp"
 #include "core/client/dns/server.hpp"
 #include "core/client/network/cni_host.hpp"
+#include "core/client/network/firewall_probe.hpp"
+#include "core/client/network/port_guard.hpp"
 #include "core/client/network/stray_networks.hpp"
 #include "core/client/node/cloud_attributes.hpp"
 #include "core/client/node/copied_node.hpp"
@@ -125,7 +127,10 @@ using ClientParts = parts::Parts<
     Wired<DnsReads, Config, Calls, ServerLink, Allocations>,
     Wired<DnsCatalog, Config, Calls, Store, Allocations, DnsReads>,
     Wired<DnsForwarder, Config, Calls, DnsListeners>,
-    Wired<DnsServer, Config, DnsAskers, DnsCatalog, DnsForwarder>,
+    Wired<ServiceRoutes, Config, Calls, LocalNode, DnsAskers, DnsCatalog>,
+    Wired<DnsServer, Config, DnsAskers, DnsCatalog, ServiceRoutes, DnsForwarder>,
+    Wired<PortGuard, Config, Calls, LocalNode, CniHost, ServerLink, Allocations, DnsReads>,
+    Wired<FirewallProbe, Config, Calls, LocalNode, Allocations, DnsListeners, DnsAskers>,
     Wired<QuickHeartbeats, Config, Queries, Allocations, Heartbeat, AllocWatch, AllocReports, DnsCatalog>,
     // cleaning up, starting and ending
     Wired<FolderGc, Config, Calls, Allocations, AllocReports>,
@@ -228,7 +233,8 @@ class Client::Machine {
     base::visit([&](const auto& what) { dispatch(turn, what); }, event);
     // DNS queries are frequent and change only these deadlines, so they need not wake every part.
     if (base::holds_alternative<world::DnsQueried>(event)) {
-      deadline_ = std::min({deadline_, get<DnsCatalog>().deadline(), get<DnsServer>().deadline(), calls_.deadline()});
+      deadline_ = std::min({deadline_, get<DnsCatalog>().deadline(), get<ServiceRoutes>().deadline(),
+                            get<DnsServer>().deadline(), calls_.deadline()});
       if (deadline_ > now.instant) return;
     }
     settle(turn);

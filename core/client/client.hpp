@@ -168,6 +168,7 @@ struct Config {
   ClusterNetwork cluster_network{};
   /// The node belongs to a member of a managed cluster, so a copy of it must not register under new IDs.
   bool is_member = false;
+  PrivateServices private_services{};
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, node_class, node_pool, http_address, tls_enabled, api_tls,
@@ -182,7 +183,7 @@ BOOST_DESCRIBE_STRUCT(Config, (),
 struct MoreOfConfig : Config {};
 BOOST_DESCRIBE_STRUCT(MoreOfConfig, (),
                       (dns, instance, artifact_s3_timeout, artifact_gcs_timeout, artifact_hg_timeout, external,
-                       device_stats_interval, stop_grace, cluster_network, is_member))
+                       device_stats_interval, stop_grace, cluster_network, is_member, private_services))
 
 struct CheckResult;
 

@@ -106,6 +106,12 @@ struct DnsCopyInherited {
   std::string services;
 };
 
+/// The DNS catalog has read a service that it was asked to keep.
+struct ServiceRead {
+  std::string namespace_;
+  std::string name;
+};
+
 /// The state directory has stopped taking writes, or takes them again.
 struct ImpairmentChanged {
   bool is_impaired = false;
@@ -128,7 +134,7 @@ struct NoticeKinds
                          drivers::NotStarted, drivers::NetworkHeld, drivers::Prefetched, world::TaskStarted,
                          world::TaskExited, world::TaskLost, world::ProgramRan, world::SessionOutput,
                          world::SessionEnded, world::TaskMeasured, DevicesDetected, DevicesReserved, ImpairmentChanged,
-                         DnsCopyInherited, AddressesChanged, NameServerMoved> {};
+                         DnsCopyInherited, AddressesChanged, NameServerMoved, ServiceRead> {};
 using Notice = base::Variant<NoticeKinds>;
 
 }  // namespace core::client

@@ -118,6 +118,7 @@ struct TaskOrder {
   world::TaskHandle planned{};                      // from Driver::plan(), and already on disk
   std::int64_t node_cpu_mhz = 0;                    // what all tasks on the node may use
   std::size_t name_server_count = 1;                // how often to list `name_server`
+  std::vector<std::string> name_searches{};         // with `name_server`: the search list, unless the engine's will do
 };
 
 /// What is known about a task's next run when the client stores its intent to start it.

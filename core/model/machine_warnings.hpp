@@ -41,6 +41,12 @@ inline constexpr std::array all{
 inline constexpr const char* dns_down = "dns_down";
 /// Set if a client's DNS server cannot tell the tasks in the host's network from other programs, and so refuses them.
 inline constexpr const char* dns_refuses = "dns_refuses";
+/// Why a client cannot write the nftables rules that close its ports, and those of short names.
+inline constexpr const char* guard_fails = "guard_fails";
+inline constexpr const char* rules_fail = "rules_fail";
+/// The bridge whose containers a host firewall keeps from the client's DNS server, and from the host's other ports.
+inline constexpr const char* firewall_dns = "firewall_dns";
+inline constexpr const char* firewall_ports = "firewall_ports";
 /// Why a client has no address for the ports of jobs.
 inline constexpr const char* no_address = "no_address";
 /// A public address of a machine in a managed cluster whose configuration lacks `listen_on`.

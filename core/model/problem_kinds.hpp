@@ -36,6 +36,11 @@ inline constexpr std::string_view hanging_run_advice =
     "If the run hangs, stop it. A group's max_run_duration ends such runs automatically.";
 /// For a run that has failed, whatever the kind.
 inline constexpr std::string_view retry_advice = R"(To run it again, use "nomad job retry {0}".)";
+inline constexpr std::string_view nft_advice =
+    "The agent needs root, the package nftables and the kernel's nf_tables modules. It keeps trying.";
+inline constexpr std::string_view firewall_advice =
+    "Run `ufw allow in on {1}` on that machine, or with firewalld `firewall-cmd --permanent --zone=trusted "
+    "--change-interface={1}` and `firewall-cmd --reload`.";
 inline constexpr std::string_view certificate_advice = "Replace the certificate, and reload the agent.";
 inline constexpr std::string_view ca_advice =
     "Create a new CA, add it to every agent's ca_file, and then replace the certificates.";
@@ -161,6 +166,16 @@ inline constexpr ProblemKindRow rows[] = {
      R"(The DNS server of "{0}" cannot tell tasks in the host's network from other programs, so they resolve no )"
      "services.",
      reported::dns_refuses},
+    {"firewall-blocks/dns", "Firewall blocks containers", critical, firewall_advice,
+     R"(A firewall on "{0}" keeps the containers on {1} from its DNS server, so they resolve no names.)",
+     reported::firewall_dns},
+    {"firewall-blocks", "Firewall blocks containers", warning, firewall_advice,
+     R"(A firewall on "{0}" keeps the containers on {1} from the ports of services on the same machine.)",
+     reported::firewall_ports},
+    {"ports-open", "Ports are not closed", critical, nft_advice,
+     R"(Node "{0}" cannot close the ports of its jobs to hosts outside the cluster: {1}.)", reported::guard_fails},
+    {"short-names-fail", "Short names do not work", critical, nft_advice,
+     R"(Node "{0}" cannot give its tasks the current instances of services: {1}.)", reported::rules_fail},
     {"no-address", "Node has no address for ports", warning,
      "Bring its network up, which the agent notices. Or name an interface in client.network_interface, and restart "
      "the agent.",

@@ -103,11 +103,28 @@ struct DnsUpstream {
   bool rotate = false;
   friend bool operator==(const DnsUpstream&, const DnsUpstream&) = default;
 };
+/// What the short names of services mean to a sender (core/client/dns/short_names.hpp).
+struct ServiceCaller {
+  std::string job{};  // empty if the sender has no short names
+  std::string namespace_{};
+  std::vector<std::string> own_services{};  // those that its job declares, as "namespace/name" in lower case
+  std::string network{};                    // the path of its own network namespace, if it has one
+  std::string bridge{};                     // the interface behind which that is, or else its allocation's ID
+  friend bool operator==(const ServiceCaller&, const ServiceCaller&) = default;
+};
+/// Where a port of the host leads, for the callers on the same bridge.
+struct Shortcut {
+  std::string bridge;
+  Address to;
+  friend bool operator==(const Shortcut&, const Shortcut&) = default;
+};
+using Shortcuts = std::map<std::string, Shortcut>;  // by the host's "IP:PORT"
 struct DnsSender {
   std::string alloc_id;
   std::uint32_t upstream = 0;  // a position in SetDnsFallback::upstreams
   std::string namespace_{};
   bool may_forward = true;
+  ServiceCaller caller{};
 };
 /// Effect: tell the standby how to serve queries once the agent's process has ended. It keeps the listeners open until
 /// the next ListenDns takes them over, or until the directories of the senders' allocations are gone.
@@ -119,6 +136,7 @@ struct SetDnsFallback {
   std::map<std::string, DnsSender> senders{};  // by mark (dns_relay.hpp)
   Duration ttl{};
   bool acl_enabled = false;
+  Shortcuts shortcuts{};
 };
 /// Effect: change the standby's copy of the services, which it keeps in memory. A new agent's standby starts empty.
 struct UpdateDnsCopy {
@@ -126,8 +144,11 @@ struct UpdateDnsCopy {
 };
 
 BOOST_DESCRIBE_STRUCT(DnsUpstream, (), (servers, timeout, rotate))
-BOOST_DESCRIBE_STRUCT(DnsSender, (), (alloc_id, upstream, namespace_, may_forward))
-BOOST_DESCRIBE_STRUCT(SetDnsFallback, (), (domain, alloc_dir, allow_from, upstreams, senders, ttl, acl_enabled))
+BOOST_DESCRIBE_STRUCT(ServiceCaller, (), (job, namespace_, own_services, network, bridge))
+BOOST_DESCRIBE_STRUCT(Shortcut, (), (bridge, to))
+BOOST_DESCRIBE_STRUCT(DnsSender, (), (alloc_id, upstream, namespace_, may_forward, caller))
+BOOST_DESCRIBE_STRUCT(SetDnsFallback, (),
+                      (domain, alloc_dir, allow_from, upstreams, senders, ttl, acl_enabled, shortcuts))
 BOOST_DESCRIBE_STRUCT(UpdateDnsCopy, (), (services))
 BOOST_DESCRIBE_STRUCT(ListenDns, (), (token, alloc_id, network_namespace, address))
 BOOST_DESCRIBE_STRUCT(DnsListening, (), (token, error, services, lacks_cgroups))

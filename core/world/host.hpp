@@ -97,6 +97,7 @@ struct TaskHandle {
   bool reports_shutdown = false;  // its supervisor sets TaskExited::interrupted; those of release 0.3.0 do not
   std::string plugin_state{};     // what an external driver needs to recover the task; opaque outside that driver
   std::map<std::string, std::int32_t> port_map{};  // by label, the ports at `address` that an external driver reports
+  std::string network_namespace{};                 // the path of the one that has `address`, if the engine tells it
   friend bool operator==(const TaskHandle&, const TaskHandle&) = default;
 };
 /// A task's `secrets`, which lies in memory where the agent may mount that.
@@ -299,7 +300,7 @@ BOOST_DESCRIBE_STRUCT(NetworkChanged, (), (interfaces, default_interface, new_ad
 BOOST_DESCRIBE_STRUCT(TaskKey, (), (alloc_id, task))
 BOOST_DESCRIBE_STRUCT(TaskHandle, (),
                       (pid, start_ticks, boot_id, container, address, address_ipv6, in_named_network, reports_shutdown,
-                       plugin_state, port_map))
+                       plugin_state, port_map, network_namespace))
 BOOST_DESCRIBE_STRUCT(SecretsFolder, (), (size_mb, for_any_user))
 BOOST_DESCRIBE_STRUCT(FolderAccess, (), (users, any_user, nosuid))
 BOOST_DESCRIBE_STRUCT(MakeAllocDir, (), (alloc_id, tasks, data_from, secrets, mode, access, linked_tasks))

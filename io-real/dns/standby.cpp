@@ -1,9 +1,11 @@
 #include "io-real/dns/standby.hpp"
 
 #include <sys/prctl.h>
+#include <sys/wait.h>
 
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
+#include <set>
 #include <utility>
 
 #include "core/client/dns/standby.hpp"
@@ -12,6 +14,8 @@
 #include "core/world/dns_relay.hpp"
 #include "io-real/dns/queries.hpp"
 #include "io-real/dns/standby_link.hpp"
+#include "io-real/host/system/process.hpp"
+#include "io-real/host/system/spawn.hpp"
 
 namespace io_real::dns {
 namespace {
@@ -19,6 +23,7 @@ namespace {
 namespace world = core::world;
 
 constexpr std::chrono::milliseconds tidy_interval{250};
+constexpr int max_nft_ms = 3000;
 
 // Removes the first line of `text` and returns it.
 std::string take_line(std::string& text) {
@@ -96,7 +101,28 @@ class Standby {
     auto decision = decisions_.decide(query, rng_);
     if (auto* const forward = std::get_if<core::client::DnsStandby::Forward>(&decision))
       return carry_out(relay_.start(standby_time(), query, forward->alloc_id, std::move(forward->upstream)));
+    if (const auto* const rules = std::get_if<core::client::DnsStandby::WriteRules>(&decision))
+      return queries_.answer(run_once(rules->program) ? rules->after_success : rules->after_failure);
     queries_.answer(std::get<world::AnswerDns>(decision));
+  }
+
+  // The copy does not change any more, so neither do the rules. The wait holds up other queries, but only this once.
+  bool run_once(world::RunProgram program) {
+    std::string key = program.input;
+    for (const std::string& word : program.argv) key += word;
+    if (has_run_.contains(key)) return true;
+    program.argv.front().insert(0, "/usr/bin/");
+    const host::Fd input = host::memory_file(program.input);
+    pid_t pid = 0;
+    if (!input ||
+        host::spawn_command(program.argv, {"PATH=" + program.env.at("PATH")}, {input.get(), -1, -1}, pid) != 0)
+      return false;
+    if (const host::Fd process = host::open_child(pid); process && !host::wait_for_end(process, max_nft_ms))
+      host::kill_process(process);
+    int status = -1;
+    if (::waitpid(pid, &status, 0) != pid || status != 0) return false;
+    has_run_.insert(std::move(key));
+    return true;
   }
 
   void carry_out(world::DnsRelay::Next next) {
@@ -121,6 +147,7 @@ class Standby {
   Queries queries_;
   std::map<std::string, std::pair<world::ListenDns, std::vector<host::Fd>>> held_;  // while the agent runs
   std::vector<std::string> passed_on_;
+  std::set<std::string> has_run_;
   core::client::DnsStandby decisions_;
   core::Rng rng_{static_cast<std::uint64_t>(::getpid())};  // only for the order of records
   world::DnsRelay relay_;

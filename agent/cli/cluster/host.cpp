@@ -17,6 +17,8 @@
 #include <filesystem>
 #include <fstream>
 #include "agent/cli/files.hpp"
+#include "core/base/text.hpp"
+#include "core/client/network/nft.hpp"
 
 namespace agent::cli::cluster {
 namespace {
@@ -119,6 +121,13 @@ Done reach(const core::Address& address) {
   return std::unexpected(fmt::format(
       "cannot connect to TCP port {} of {} ({}); check that the agent runs there and that no firewall blocks the port",
       address.port, address.ip_text(), std::generic_category().message(error == EINPROGRESS ? ETIMEDOUT : error)));
+}
+
+std::string private_services_obstacle() {
+  if (::geteuid() != 0) return "it needs root";
+  for (const std::string& folder : core::base::split<std::string>(core::client::network_tools_path, ":"))
+    if (::access((folder + "/nft").c_str(), X_OK) == 0) return "";
+  return "the package nftables is not installed";
 }
 
 std::string dns_obstacle(const std::string& ip) {

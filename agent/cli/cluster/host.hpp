@@ -21,6 +21,8 @@ bool is_own_ip(const std::string& ip);
 Done reach(const core::Address& address);
 /// Returns why the agent could not serve DNS at this address, or "".
 std::string dns_obstacle(const std::string& ip);
+/// Returns why the agent could not write nftables rules, or "".
+std::string private_services_obstacle();
 /// Whether an agent has locked the data directory.
 bool is_in_use(const std::string& data_dir);
 /// Reads a line from standard input without showing it.

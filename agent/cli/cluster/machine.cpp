@@ -42,6 +42,11 @@ client {{
     enabled = {}
   }}
 
+  # Tasks reach a service as NAME:PORT. Other hosts reach only the ports with host_network = "public".
+  private_services {{
+    enabled = {}
+  }}
+
   # While this agent is stopped, its tasks stay in service and are not replaced for so long.
   stop_grace = "{}"
 }}
@@ -250,6 +255,10 @@ Done Machine::write_config() {
   const std::string obstacle = dns_obstacle(ip_);
   if (!obstacle.empty())
     call_.warn(fmt::format("Warning: DNS is off, because {}. You can enable it in {}", obstacle, config_file()));
+  const std::string lack = wants_private_services_ ? private_services_obstacle() : "";
+  if (!lack.empty())
+    call_.warn(
+        fmt::format("Warning: private_services is off, because {}. You can enable it in {}", lack, config_file()));
   const core::Duration token_ttl = config_.acl.token_max_expiration_ttl;
   const std::string stop_grace =
       config_.client.stop_grace ? core::describe::duration_text(*config_.client.stop_grace) : "5m";
@@ -260,7 +269,8 @@ Done Machine::write_config() {
   Done written =
       put_file(config_file(), fmt::format(cluster_config, boost::json::serialize(Json(config_.data_dir)), listening,
                                           address_at(config_.ports.http), address_at(config_.ports.rpc),
-                                          address_at(config_.ports.serf), obstacle.empty(), stop_grace,
+                                          address_at(config_.ports.serf), obstacle.empty(),
+                                          wants_private_services_ && lack.empty(), stop_grace,
                                           token_ttl == config::AgentConfig{}.acl.token_max_expiration_ttl
                                               ? "8760h"
                                               : core::describe::duration_text(token_ttl)));

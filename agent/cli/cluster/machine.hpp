@@ -31,6 +31,8 @@ class Machine {
   Done write(const std::string& file, const std::string& bytes) const;
   /// Only a server has the last two. Requires request().
   Done store(const core::trust::Credentials& credentials, const std::string& gossip_key, const std::string& token);
+  /// Whether a new configuration should have that setting. It does unless the cluster says otherwise.
+  void set_private_services(bool is_wanted) { wants_private_services_ = is_wanted; }
   /// Writes the configuration unless it exists, starts the agent and waits until it is in the cluster. Returns false
   /// if the operator has to start it. Requires request().
   std::expected<bool, std::string> start();
@@ -70,6 +72,7 @@ class Machine {
   std::string ip_;
   std::vector<std::string> preferred_;
   bool no_start_ = false;
+  bool wants_private_services_ = true;
   config::AgentConfig config_;
   core::Address written_ip_;  // in the configuration
   std::optional<core::trust::Credentials> credentials_;

@@ -84,6 +84,7 @@ Done enrol(Call& call, Machine& machine, const core::trust::Invitation& invitati
     std::error_code ignored;
     std::filesystem::remove(machine.path(pinned_file), ignored);
     if (!joined && joined.error().status / 100 == 4) return std::unexpected(reason_of(joined.error()));
+    if (joined) machine.set_private_services(truth(*joined, "PrivateServices"));
     if (const auto credentials =
             core::trust::parse_credentials(joined ? boost::json::serialize(at(*joined, "Credentials")) : ""))
       return machine.store(*credentials, text(*joined, "GossipKey"), text(*joined, "Token"));

@@ -109,6 +109,12 @@ struct ClientDns {
 };
 BOOST_DESCRIBE_STRUCT(ClientDns, (), (enabled, address, port, domain, ttl, recursors, allow_from))
 
+struct ClientPrivateServices {
+  bool enabled = false;
+  std::vector<std::string> allow_from;
+};
+BOOST_DESCRIBE_STRUCT(ClientPrivateServices, (), (enabled, allow_from))
+
 struct ClientUsers {
   std::int32_t dynamic_user_min = 80'000;
   std::int32_t dynamic_user_max = 89'999;
@@ -174,6 +180,7 @@ struct ClientConfig {
   std::string cloud_metadata_url{};
   ClientUsers users{};
   std::optional<Duration> stop_grace{};
+  ClientPrivateServices private_services{};
 };
 BOOST_DESCRIBE_STRUCT(ClientConfig, (),
                       (enabled, state_dir, alloc_dir, servers, server_join, node_class, node_pool, meta, options,
@@ -189,7 +196,8 @@ BOOST_DESCRIBE_STRUCT(ClientConfig, (),
 
 /// Boost.Describe supports at most 52 members, so this type describes the remaining members of ClientConfig.
 struct MoreOfClientConfig : ClientConfig {};
-BOOST_DESCRIBE_STRUCT(MoreOfClientConfig, (), (node_max_allocs, dns, cloud, cloud_metadata_url, users, stop_grace))
+BOOST_DESCRIBE_STRUCT(MoreOfClientConfig, (),
+                      (node_max_allocs, dns, cloud, cloud_metadata_url, users, stop_grace, private_services))
 
 }  // namespace agent::config
 

@@ -5,6 +5,7 @@
 #include "core/crypto/certificate.hpp"
 #include "core/describe/json.hpp"
 #include "core/describe/text.hpp"
+#include "core/model/private_services.hpp"
 #include "core/state/watch.hpp"
 #include "core/trust/authority.hpp"
 #include "core/trust/credentials.hpp"
@@ -12,6 +13,18 @@
 
 namespace core::api::cluster {
 namespace {
+
+// A new machine must not close ports that visitors use on the others. The first few nodes stand for all.
+bool uses_private_services(const state::State& state) {
+  constexpr int max_sampled = 16;
+  int seen = 0;
+  bool found = false;
+  state.nodes("", [&](const state::Ref<model::Node>& node) {
+    found = node->attributes.contains(model::private_services_attribute);
+    return !found && ++seen < max_sampled;
+  });
+  return found || seen == 0;
+}
 
 Outcome add_member(Call& call, state::AddMember command, const std::string& gossip_key) {
   if (const auto issued =
@@ -29,6 +42,7 @@ Outcome add_member(Call& call, state::AddMember command, const std::string& goss
       return failure(
           409, fmt::format("this machine is being removed; finish that with `nomad cluster leave {}`", added->name));
     boost::json::object out{{"Credentials", describe::to_json(trust::credentials_of(state, *added))}};
+    out["PrivateServices"] = uses_private_services(state);
     const auto trusted = trust::trust_of(state);
     if (added->server)
       out["GossipKey"] = trusted->gossip_keyring.empty() ? base::to_base64(gossip_key) : trusted->gossip_key;

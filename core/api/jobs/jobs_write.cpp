@@ -9,6 +9,7 @@
 
 #include "core/api/jobs/equivalent_job.hpp"
 #include "core/api/jobs/gateway_entries.hpp"
+#include "core/api/jobs/job_advice.hpp"
 #include "core/api/jobs/job_gates.hpp"
 #include "core/api/jobs/job_holds.hpp"
 #include "core/api/jobs/job_intake.hpp"
@@ -162,6 +163,7 @@ std::expected<Intake, Outcome> checked_job(const Call& call, json::object& body,
   if (job->id.empty()) return std::unexpected(failure(400, "Job ID hasn't been provided"));
   auto warnings = admit_job(call, *job);
   if (!warnings) return std::unexpected(std::move(warnings.error()));
+  advise_on_job(call.state(), *job, *warnings);
   if (!missing.empty()) warnings->push_back("this token cannot run the job, which needs " + missing);
   if (const std::string why = refusal_of_dependencies(call, *job); !why.empty())
     return std::unexpected(failure(400, why));

@@ -53,20 +53,41 @@ using MakeAnswer = base::FunctionRef<Answer(const CatalogEntries&)>;
 // DNS asks for this together with `serving`.
 bool wants_last_known(const Call& call) { return call.query.flag("last_known"); }
 
+// The ports on which callers of the short name reach the instance: the task's own, and a static one of the host. A
+// dynamic port without `to` has none, and is reached on any.
+json::array usual_ports(const model::Allocation& alloc, const model::ServiceInstance& instance) {
+  const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
+  for (const model::AllocatedPort& port : alloc.allocated_resources.shared.ports) {
+    if (group == nullptr || port.value != instance.port || port.host_ip != instance.address) continue;
+    json::array out;
+    if (port.to > 0) out.emplace_back(port.to);
+    for (const model::NetworkResource& network : group->networks)
+      if (port.to != port.value && std::ranges::count(network.reserved_ports, port.label, &model::Port::label) > 0)
+        out.emplace_back(port.value);
+    return out;
+  }
+  json::array out;
+  out.emplace_back(instance.port);
+  return out;
+}
+
 json::value registration(const Call& call, const CatalogEntry& entry) {
   const auto node = call.state().node(entry.alloc->node_id);
   json::value out = service_json(*entry.alloc, *entry.instance, node == nullptr ? "" : node->datacenter);
+  if (wants_last_known(call)) out.as_object()["UsualPorts"] = usual_ports(*entry.alloc, *entry.instance);
   // It may be listed for one of its tags alone, and then DNS leaves it out of other answers.
   if (entry.fallback != Fallback::none && wants_last_known(call))
     out.as_object()["Fallback"] = static_cast<int>(entry.fallback);
   return out;
 }
 
-void drop_needless_fallbacks(CatalogEntries& entries) {
+// With `by_job`, another job's instance is no substitute, because a short name may mean only the caller's job.
+void drop_needless_fallbacks(CatalogEntries& entries, bool by_job) {
   if (std::ranges::all_of(entries, [](const CatalogEntry& one) { return one.fallback == Fallback::none; })) return;
-  using Offer = std::array<std::string_view, 3>;  // namespace, service and tag
-  const auto offers_of = [](const CatalogEntry& one) {
-    std::vector<Offer> out{Offer{one.alloc->namespace_, one.instance->name, ""}};
+  using Offer = std::array<std::string_view, 4>;  // namespace, service, tag and job
+  const auto offers_of = [&](const CatalogEntry& one) {
+    std::vector<Offer> out{
+        Offer{one.alloc->namespace_, one.instance->name, "", by_job ? one.alloc->job_id : std::string_view()}};
     for (const std::string& tag : one.instance->tags) out.push_back({one.alloc->namespace_, one.instance->name, tag});
     return out;
   };
@@ -130,7 +151,7 @@ Outcome read_services(const Call& call, state::Touched listed, state::Touched se
     return !*only_serving || alloc->services.empty() || spend_on_row(call.budget);
   });
   const auto answer = [&] {
-    drop_needless_fallbacks(found);
+    drop_needless_fallbacks(found, wants_last_known(call));
     return make(found);
   };
   if (!*only_serving) return read(call, index, {std::move(listed)}, answer);

@@ -67,6 +67,21 @@ Answer no_such_node(const std::string& id) {
 
 Outcome nodes_list(Call& call) { return list_nodes(call, id_prefix(call), model::pool_of_all); }
 
+// Clients ask with a task's identity, to tell the cluster's machines from other hosts.
+Outcome node_addresses(Call& call) {
+  if (!call.identity.workload && !call.identity.rights->on_nodes().may("read")) return denied_without("node:read");
+  return read(call, call.state().table_index(Table::nodes), {prefix(watch::node(""))}, [&] {
+    std::set<std::string> all;
+    call.state().nodes("", [&](const state::Ref<model::Node>& node) {
+      if (const auto advertised = Address::parse(node->http_addr)) all.insert(advertised->ip_text());
+      for (const model::NodeNetwork& network : node->node_resources.node_networks)
+        for (const model::NodeNetworkAddress& one : network.addresses) all.insert(one.address);
+      return spend_on_row(call.budget);
+    });
+    return call.budget.is_used_up() ? over_budget(call.budget) : json_answer(call, json::array(all.begin(), all.end()));
+  });
+}
+
 Outcome node_pool_nodes(Call& call) {
   // Of the pool's name, or of the nodes' ids?
   if (!call.query.get("prefix").empty()) return failure(400, "prefix argument not allowed");

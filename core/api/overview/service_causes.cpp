@@ -6,6 +6,7 @@
 #include <re2/re2.h>
 
 #include "core/api/overview/tested_causes.hpp"
+#include "core/model/private_services.hpp"
 #include "core/model/serving.hpp"
 
 namespace core::api {
@@ -74,8 +75,13 @@ bool sets_resolver(const model::TaskGroup& group, const model::Task& task) {
          std::ranges::any_of(std::array{"dns_servers", "dns_search_domains", "extra_hosts", "network_mode"}, is_set);
 }
 
+void add_no_instance(const std::string& name, Problem& problem) {
+  add_finding(problem, fmt::format(R"(It uses the service "{}", of which no instance is serving.)", name), "");
+}
+
 // Most programs ask DNS only for the address.
-void test_port(const model::Allocation& instance, const std::string& name, const ServiceUse& use, Problem& problem) {
+void test_port(const model::Allocation& instance, const std::string& name, const ServiceUse& use, bool has_short_names,
+               Problem& problem) {
   const model::TaskGroup* const group =
       instance.job != nullptr ? instance.job->find_group(instance.task_group) : nullptr;
   const model::Service* const service = group != nullptr ? service_in(*group, name) : nullptr;
@@ -86,12 +92,42 @@ void test_port(const model::Allocation& instance, const std::string& name, const
   const auto fixed = std::ranges::find(network.reserved_ports, service->port_label, &model::Port::label);
   if (std::ranges::count(network.dynamic_ports, service->port_label, &model::Port::label) > 0)
     add_finding(problem, fmt::format(R"(It finds the service "{}" by DNS, but that has a dynamic port.)", name),
-                "Give that service a static port, or read its address and port in a template with nomadService.");
+                has_short_names
+                    ? fmt::format(R"(Use its short name "{}", which is on the port `to`.)", name)
+                    : "Give that service a static port, or read its address and port in a template with nomadService.");
   else if (fixed != network.reserved_ports.end() && !use.port.empty() && use.port != std::to_string(fixed->value))
     add_finding(
         problem,
         fmt::format(R"(It names port {} of the service "{}", which is on port {}.)", use.port, name, fixed->value),
         "Correct the port in one of the two jobs.");
+}
+
+void test_short_name(const model::Allocation* instance, bool exists, const std::string& name, const ServiceUse& use,
+                     const model::TaskGroup& group, const model::Task& task, Problem& problem) {
+  if (instance == nullptr) {
+    if (exists) return add_no_instance(name, problem);
+    if (name == "localhost") return;
+    return add_finding(
+        problem,
+        fmt::format(R"(It uses "{}" as a host name, but no service of that name runs in its namespace.)", name),
+        R"(A short name needs a service block with that name and provider = "nomad".)");
+  }
+  const auto offered = std::ranges::find(instance->services, name, &model::ServiceInstance::name);
+  if (offered == instance->services.end()) return;
+  const auto& ports = instance->allocated_resources.shared.ports;
+  const auto port = std::ranges::find(ports, offered->port, &model::AllocatedPort::value);
+  if (port == ports.end() || port->to <= 0 || use.port == std::to_string(port->value)) return;
+  const bool is_in_host_network =
+      task.driver != "docker" && task.driver != "podman" &&
+      (group.networks.empty() || group.networks.front().mode.empty() || group.networks.front().mode == "host");
+  if (!use.port.empty() && use.port != std::to_string(port->to))
+    add_finding(problem,
+                fmt::format(R"(It names port {} of the service "{}", which is on port {}.)", use.port, name, port->to),
+                "Correct the port in one of the two jobs.");
+  else if (is_in_host_network && port->to != port->value)
+    add_finding(problem,
+                fmt::format(R"(In the host's network, it cannot reach the service "{}" on port {}.)", name, port->to),
+                R"(Set mode = "bridge" in its group's network block.)");
 }
 
 }  // namespace
@@ -100,6 +136,8 @@ void test_needed_services(const Call& call, const model::Allocation& alloc, cons
                           const model::Task& task, Problem& problem) {
   const auto node = call.state().node(alloc.node_id);
   const bool lacks_dns = node != nullptr && !node->attributes.contains("dns.port");
+  const bool has_short_names =
+      node != nullptr && !lacks_dns && node->attributes.contains(model::private_services_attribute);
   for (const auto& [name, use] : services_named(call, task)) {
     if (service_in(group, name) != nullptr) continue;
     bool exists = false;
@@ -109,7 +147,9 @@ void test_needed_services(const Call& call, const model::Allocation& alloc, cons
       if (model::is_serving(*one, call.state().node(one->node_id).get())) serving = one;
       return serving == nullptr && spend_on_row(call.budget);
     });
-    if (use.lookup == Lookup::bare_name) {
+    if (use.lookup == Lookup::bare_name && has_short_names) {
+      if (!sets_resolver(group, task)) test_short_name(serving.get(), exists, name, use, group, task, problem);
+    } else if (use.lookup == Lookup::bare_name) {
       if (exists && !sets_resolver(group, task))
         add_finding(
             problem, fmt::format(R"(It uses "{}" as a host name, but a service's name alone does not resolve.)", name),
@@ -117,15 +157,16 @@ void test_needed_services(const Call& call, const model::Allocation& alloc, cons
                 R"(Write {}.service.nomad, or put dns {{ searches = ["service.nomad"] }} in the group's network block.{})",
                 name, lacks_dns ? " Also enable client.dns on its node." : ""));
     } else if (use.lookup == Lookup::by_dns && lacks_dns && !sets_resolver(group, task)) {
+      if (serving == nullptr) add_no_instance(name, problem);
       add_finding(
           problem,
           fmt::format(R"(It uses the name {}.service.nomad, but node "{}" runs no DNS server for services.)", name,
                       alloc.node_name),
           "Enable client.dns on that node and restart its agent, or read the address in a template with nomadService.");
     } else if (serving == nullptr) {
-      add_finding(problem, fmt::format(R"(It uses the service "{}", of which no instance is serving.)", name), "");
+      add_no_instance(name, problem);
     } else if (use.lookup == Lookup::by_dns) {
-      test_port(*serving, name, use, problem);
+      test_port(*serving, name, use, has_short_names, problem);
     }
   }
 }

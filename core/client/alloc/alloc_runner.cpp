@@ -5,11 +5,13 @@
 #include <fmt/format.h>
 
 #include "core/client/alloc/lifecycle.hpp"
+#include "core/client/network/names.hpp"
 #include "core/client/node/drivers.hpp"
 #include "core/client/services/consul_link.hpp"
 #include "core/client/volumes/volumes.hpp"
 #include "core/model/event_details.hpp"
 #include "core/model/event_reason.hpp"
+#include "core/model/host_ports.hpp"
 #include "core/model/run_result.hpp"
 #include "core/model/serving.hpp"
 
@@ -373,7 +375,7 @@ ShutdownDelay AllocRunner::group_delay(const Turn& turn) const {
   const bool may_be_listed = has_service(*placement_.group, [&](const model::Service& service) {
     return service.provider == "nomad" ? !alloc().server_terminal() : facilities_.consul.has_consul();
   });
-  return {turn.now.instant, placement_.group->shutdown_delay.value_or(Duration{}),
+  return {turn.now.instant, group_shutdown_delay(*placement_.group, facilities_.config.private_services.enabled),
           may_be_listed && tasks_.is_any_running()};
 }
 
@@ -422,7 +424,7 @@ bool AllocRunner::start_tasks(Turn& turn) {
   if (!folder_.is_whole()) return moved;
   // A task waits for its driver before it waits for the network, which that driver may have to create.
   for (auto& [name, task] : tasks_.all()) moved = task.prepare_if_possible(turn) || moved;
-  return moved || (has_network() && tasks_.start_next(turn, is<Stopping>()));
+  return moved || (has_network() && !awaits_guard() && tasks_.start_next(turn, is<Stopping>()));
 }
 
 // Persists any unsaved state, as the last step of advance(). Returns true if the write was skipped because the store is
@@ -466,6 +468,16 @@ void AllocRunner::sum_up() {
 bool AllocRunner::is_timed_out() const {
   return (is<Stopping>() && base::get<Stopping>(life_).ran_too_long) ||
          (is<Ended>() && base::get<Ended>(life_).ran_too_long);
+}
+
+bool AllocRunner::awaits_guard() const {
+  return facilities_.config.private_services.enabled && !is_guarded_ && placement_.group != nullptr &&
+         (own_network(*placement_.group) != nullptr || !model::host_ports_of(alloc().allocated_resources).empty());
+}
+
+void AllocRunner::guard_written(Turn& turn) {
+  is_guarded_ = true;
+  advance(turn);
 }
 
 bool AllocRunner::awaits_deregistration() const {

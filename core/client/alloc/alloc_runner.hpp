@@ -68,6 +68,8 @@ class AllocRunner {
   void set_unhealthy_checks(Turn& turn, std::vector<model::UnhealthyCheck> checks);
   /// Starts the shutdown delays. Call when the servers and Consul list only the services that are still offered.
   void deregistered(Turn& turn);
+  /// Lets the tasks start. Call when PortGuard has tried to close the ports.
+  void guard_written(Turn& turn);
   /// Advances the state machine based on the current record, network, tasks and directory.
   void advance(Turn& turn);
   void wake(Turn& turn);
@@ -97,6 +99,8 @@ class AllocRunner {
   bool awaits_checks() const { return awaits_checks_; }
   /// True if a stop or restart is waiting for deregistered().
   bool awaits_deregistration() const;
+  /// True if no task starts before guard_written().
+  bool awaits_guard() const;
   WallTime ended_at() const;
   /// True if the driver of an unfinished task has not been fingerprinted yet.
   bool waits_for_drivers() const;
@@ -154,6 +158,7 @@ class AllocRunner {
   std::variant<Waiting, Preparing, Running, Stopping, Ended, Refused> life_;
   bool is_destroyed_ = false;  // the client itself requested the stop
   bool awaits_checks_;
+  bool is_guarded_ = false;
   Instant run_limit_at_ = Instant::never();  // the `max_run_duration` deadline; applies until Stopping
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/client/dns/short_names.hpp"
 #include "core/model/namespace.hpp"
 
 namespace core::client {
@@ -23,9 +24,14 @@ DnsRights rights_of_dns_stranger(const world::DnsQueried& query, const DnsSettin
           .may_forward = query.is_local && (is_allowed || query.cgroup.empty())};
 }
 
-DnsName queried_dns_name(const world::DnsQueried& query, const DnsSettings& settings,
-                         const std::string& own_namespace) {
-  DnsName name = parse_dns_name(query.labels, settings.domain);
+DnsName queried_dns_name(const world::DnsQueried& query, const DnsSettings& settings, const std::string& own_namespace,
+                         const world::ServiceCaller& caller) {
+  DnsName name = parse_dns_name(query.labels, settings.domain, !caller.job.empty());
+  // Some resolvers, such as nginx's, have no search list.
+  if (!caller.job.empty() && name.kind == DnsName::Kind::outside && query.labels.size() == 1 &&
+      is_plain_dns_label(query.labels.front()) &&
+      (query.type == world::dns_type::a || query.type == world::dns_type::aaaa))
+    name = {.kind = DnsName::Kind::service, .service = query.labels.front(), .is_short = true, .is_bare = true};
   if (name.namespace_.empty()) name.namespace_ = own_namespace.empty() ? model::default_namespace : own_namespace;
   return name;
 }
@@ -43,6 +49,25 @@ world::AnswerDns answer_dns_query(const world::DnsQueried& query, const DnsName&
   answer.query = query.query;
   answer.ttl_seconds = static_cast<std::uint32_t>(settings.ttl / 1s);
   answer.recursion_available = rights.may_forward;
+  return answer;
+}
+
+bool names_a_service(const world::ServiceCaller& caller, const DnsName& name, const KnownDnsInstances& instances) {
+  return is_own_service(caller, short_name_of(name)) || (instances && !instances->empty());
+}
+
+world::AnswerDns answer_short_name(const world::DnsQueried& query, const DnsName& name, DnsRights rights,
+                                   const world::ServiceCaller& caller, bool has_rules, KnownDnsInstances instances,
+                                   const DnsSettings& settings, Rng& rng) {
+  DnsName meant = name;
+  if (has_rules)
+    meant = {.kind = DnsName::Kind::address, .address = address_of_service(short_name_of(name))};
+  else if (instances)
+    instances = direct_instances(instances_for(caller, short_name_of(name), std::move(*instances)));
+  world::AnswerDns answer =
+      answer_dns_query(query, meant, rights, has_rules ? std::nullopt : std::move(instances), settings, rng);
+  // After NXDOMAIN, a resolver would search on, and could find another host of this name.
+  if (answer.code == world::DnsCode::no_such_name) answer.code = world::DnsCode::no_error;
   return answer;
 }
 

@@ -21,7 +21,11 @@ struct DnsOwner {
   std::vector<std::string> options{};  // of the group's `dns` block
   bool may_forward = true;
   std::string namespace_{};
+  world::ServiceCaller caller{};
+  friend bool operator==(const DnsOwner&, const DnsOwner&) = default;
 };
+
+inline constexpr const char* docker_bridge = "docker0";
 
 class DnsAskers {
  public:
@@ -42,6 +46,7 @@ class DnsAskers {
   std::uint64_t version() const { return version_; }
   /// By mark. `owners_version` increases whenever they change.
   const std::map<std::string, DnsOwner>& owners() const { return owners_; }
+  const world::Shortcuts& shortcuts() const { return shortcuts_; }
   std::uint64_t owners_version() const { return owners_version_; }
 
   using Hooks = parts::Hooks<ClientStarted, AllocChanged, AllocRemoved>;
@@ -50,14 +55,23 @@ class DnsAskers {
   void on(Turn&, const AllocRemoved& removed) { index(removed.alloc_id); }
 
  private:
+  /// What one allocation adds.
+  struct Entries {
+    std::map<std::string, DnsOwner> owners;
+    world::Shortcuts shortcuts;
+    friend bool operator==(const Entries&, const Entries&) = default;
+  };
+  Entries entries_of(const AllocRunner& runner);
   void index(const std::string& alloc_id);
 
+  const Config& config_;
   const DnsSettings& settings_;
   const Allocations& allocations_;
   std::vector<base::Subnet> allowed_;
   std::map<std::string, DnsOwner> owners_;
   std::uint64_t owners_version_ = 0;
-  std::map<std::string, std::vector<std::string>> marks_;  // by allocation ID
+  world::Shortcuts shortcuts_;
+  std::map<std::string, Entries> entries_;  // by allocation ID
   std::set<std::string> starting_;
   bool has_started_ = false;
   std::uint64_t version_ = 0;

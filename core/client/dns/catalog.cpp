@@ -50,7 +50,8 @@ DnsCatalog::Found DnsCatalog::find(Instant now, const std::string& namespace_, c
   const Key first{key_of(namespace_, name).folded, "", ""};
   auto entry = services_.lower_bound(first);
   const auto matches = [&] { return entry != services_.end() && entry->first.folded == first.folded; };
-  if (!matches() && guessed_.size() < max_dns_guesses) {
+  const bool is_kept = kept_.contains(first.folded);
+  if (!matches() && (is_kept || guessed_.size() < max_dns_guesses)) {
     // The API is case-sensitive, and no list has shown the spelling yet.
     for (const Key& key : {key_of(namespace_, name), key_of(dns_lower(namespace_), dns_lower(name))})
       if (add(key) != nullptr) guessed_.insert(key);
@@ -60,6 +61,7 @@ DnsCatalog::Found DnsCatalog::find(Instant now, const std::string& namespace_, c
   for (; matches(); ++entry) {
     Service& service = entry->second;
     service.asked_at = now;
+    if (is_kept && !service.is_watched && !service.is_reading) schedule(entry->first, service, now);
     if (service.current_until <= now) {
       if (!service.wait_until) {
         service.wait_until = now + (service.instances ? dns_read_delay : 2 * dns_read_delay);
@@ -103,7 +105,8 @@ void DnsCatalog::advance(Turn& turn, const Key& key) {
   Service& service = services_.at(key);
   schedule(key, service, Instant::never());
   const Duration idle = service.is_watched ? dns_watch_idle : dns_retry_idle;
-  if ((service.is_watched || service.wait_until) && turn.now.instant < *service.asked_at + idle)
+  if (kept_.contains(key.folded) ||
+      ((service.is_watched || service.wait_until) && turn.now.instant < service.asked_at.value_or(Instant{}) + idle))
     return read(turn, key, service);
   set_watched(service, false);
   service.wait_until.reset();
@@ -147,6 +150,10 @@ void DnsCatalog::take(Turn& turn, const Key& key, const std::optional<DnsReads::
     guessed_.erase(key);
     list(key.namespace_);
     if (service.wait_until && watches_ < max_dns_watches) set_watched(service, true);
+  }
+  if (kept_.contains(key.folded)) {
+    set_watched(service, true);
+    turn.tell(ServiceRead{key.namespace_, key.name});
   }
   const bool is_first = !std::exchange(service.instances, std::move(instances));
   if (is_first && service.is_listed) {

@@ -34,6 +34,14 @@ class DnsCatalog {
   };
   /// Looks a service up, ignoring case, and starts to read it unless the copy is current.
   Found find(Instant now, const std::string& namespace_, const std::string& name);
+  /// Until release(), the service is watched even if nobody asks for it, and each read of it emits ServiceRead. Call
+  /// find() afterwards.
+  void keep(const std::string& namespace_, const std::string& name) {
+    kept_.insert(folded_dns_service(namespace_, name));
+  }
+  void release(const std::string& namespace_, const std::string& name) {
+    kept_.erase(folded_dns_service(namespace_, name));
+  }
   /// Increases whenever a read of a service has ended.
   std::uint64_t version() const { return version_; }
   std::size_t size() const { return services_.size(); }
@@ -98,6 +106,7 @@ class DnsCatalog {
   Calls::Owner writes_;
   std::map<Key, Service> services_;
   std::set<std::pair<Instant, Key>> schedule_;
+  std::set<std::string> kept_;         // by folded name
   std::set<Key> guessed_;              // asked for, but neither listed nor found yet
   std::map<std::string, List> lists_;  // by namespace, or "*" without ACLs
   Instant lists_due_ = Instant::never();

@@ -54,6 +54,12 @@ std::vector<DnsInstance> decode_dns_instances(const boost::json::array& rows) {
     instance.fallback = describe::LooseJson(row, "Fallback").value().to_number<std::uint8_t>(missing);
     for (const boost::json::value& tag : copied_items(describe::LooseJson(row, "Tags").value()))
       instance.tags.push_back(dns_lower(copied_text(tag)));
+    instance.job = copied_text(describe::LooseJson(row, "JobID").value());
+    // Servers before 0.6.0 do not tell them, and a copy omits what is plain.
+    const boost::json::value& usual = describe::LooseJson(row, "UsualPorts").value();
+    if (!usual.is_array()) instance.usual_ports.push_back(instance.address.port);
+    for (const boost::json::value& port : copied_items(usual))
+      instance.usual_ports.push_back(port.to_number<std::uint16_t>(missing));
   }
   return out;
 }
@@ -77,6 +83,10 @@ std::string encode_dns_services(const std::vector<DnsService>& services) {
       instances.push_back(boost::json::object{{"Address", one.host},
                                               {"Port", one.address.port},
                                               {"Tags", boost::json::array(one.tags.begin(), one.tags.end())}});
+      if (!one.job.empty()) instances.back().get_object()["JobID"] = one.job;
+      if (one.usual_ports != std::vector{one.address.port})
+        instances.back().get_object()["UsualPorts"] =
+            boost::json::array(one.usual_ports.begin(), one.usual_ports.end());
       if (one.fallback != 0) instances.back().get_object()["Fallback"] = one.fallback;
     }
     rows.push_back(boost::json::object{

@@ -24,7 +24,9 @@ void DnsForwarder::forward(Turn& turn, const world::DnsQueried& query, const Dns
               relay_.start(turn.now.instant, query, owner.alloc_id, std::move(to).value_or(world::DnsUpstream{})));
 }
 
-void DnsForwarder::follow(Turn& turn, const std::map<std::string, DnsOwner>& owners) {
+void DnsForwarder::follow(Turn& turn, const std::map<std::string, DnsOwner>& owners,
+                          const world::Shortcuts& shortcuts) {
+  shortcuts_ = shortcuts;
   owners_ = owners;
   set_fallback(turn);
 }
@@ -72,13 +74,15 @@ void DnsForwarder::set_fallback(Turn& turn) {
   const auto of_host = upstream(turn, {});
   if (!of_host) return;
   world::SetDnsFallback fallback{config_.dns.domain, config_.alloc_dir, config_.dns.allow_from, {*of_host}};
+  fallback.shortcuts = shortcuts_;
   fallback.ttl = config_.dns.ttl;
   fallback.acl_enabled = config_.dns.acl_enabled;
   for (const auto& [mark, owner] : owners_) {
     const world::DnsUpstream to = upstream(turn, owner).value_or(*of_host);
     const auto place = std::ranges::find(fallback.upstreams, to) - fallback.upstreams.begin();
     if (place == std::ssize(fallback.upstreams)) fallback.upstreams.push_back(to);
-    fallback.senders[mark] = {owner.alloc_id, static_cast<std::uint32_t>(place), owner.namespace_, owner.may_forward};
+    fallback.senders[mark] = {owner.alloc_id, static_cast<std::uint32_t>(place), owner.namespace_, owner.may_forward,
+                              config_.private_services.enabled ? owner.caller : world::ServiceCaller{}};
   }
   turn.out.emplace_back(std::move(fallback));
 }

@@ -24,7 +24,7 @@ class DnsForwarder {
     forward(turn, world::DnsQueried{query, "", {}, false, "", {std::to_string(query.value)}}, DnsOwner{alloc_id});
   }
   /// Takes the node's tasks, whenever they have changed.
-  void follow(Turn& turn, const std::map<std::string, DnsOwner>& owners);
+  void follow(Turn& turn, const std::map<std::string, DnsOwner>& owners, const world::Shortcuts& shortcuts = {});
   std::uint64_t successes() const { return successes_; }
   std::uint64_t failures() const { return failures_; }
 
@@ -48,6 +48,7 @@ class DnsForwarder {
   std::map<std::string, Resolver> resolvers_;                    // by engine, and "" for the host's
   std::vector<std::pair<world::DnsQueried, DnsOwner>> waiting_;  // for a first read
   std::map<std::string, DnsOwner> owners_;
+  world::Shortcuts shortcuts_;
   Instant warn_at_;
   std::uint64_t successes_ = 0;
   std::uint64_t failures_ = 0;

@@ -76,24 +76,16 @@ void DnsListeners::report_refusal(Turn& turn, bool lacks_cgroups) {
   if (rights_of_dns_stranger(of_task, settings_, allowed_dns_subnets(settings_)).may_resolve) return;
   turn.log(world::LogLevel::warn, "tasks in the host's network cannot be identified, so they resolve no services", {},
            "client.dns");
-  const std::string name = std::string(model::machine_warning::attribute_prefix) + model::machine_warning::dns_refuses;
-  node_.change(turn, [&](model::Node& node) { node.attributes[name] = address_.ip_text(); });
+  node_.set_warning(turn, model::machine_warning::dns_refuses, address_.ip_text());
 }
 
 void DnsListeners::on_host(Turn& turn, const std::string& error) {
-  const std::string warning = std::string(model::machine_warning::attribute_prefix) + model::machine_warning::dns_down;
-  const auto& attributes = node_.get().attributes;
-  const auto reported = attributes.find(warning);
-  if (error.empty()) {
-    turn.log(world::LogLevel::info, "listening", {{"address", address_.text()}}, "client.dns");
-    if (reported != attributes.end()) node_.change(turn, [&](model::Node& node) { node.attributes.erase(warning); });
-    return;
-  }
+  const bool is_news = node_.set_warning(turn, model::machine_warning::dns_down, error);
+  if (error.empty()) return turn.log(world::LogLevel::info, "listening", {{"address", address_.text()}}, "client.dns");
   host_needs_retry_ = true;
   retry_at_ = std::min(retry_at_, turn.now.instant + dns_listen_retry);
-  if (reported != attributes.end() && reported->second == error) return;
-  turn.log(world::LogLevel::error, "failed to start the DNS server, retrying", {{"error", error}}, "client.dns");
-  node_.change(turn, [&](model::Node& node) { node.attributes[warning] = error; });
+  if (is_news)
+    turn.log(world::LogLevel::error, "failed to start the DNS server, retrying", {{"error", error}}, "client.dns");
 }
 
 void DnsListeners::on(Turn& turn, const NodeChanged&) {

@@ -82,7 +82,7 @@ void DnsReads::on(Turn& turn, const HeartbeatAnswered&) {
 }
 
 void DnsReads::on(Turn& turn, const AllocChanged& changed) {
-  if (!settings_.enabled || !settings_.acl_enabled) return;
+  if (!is_needed_ || !settings_.acl_enabled) return;
   const AllocRunner* const signer = allocations_.find(signer_);
   const AllocRunner* const runner = allocations_.find(changed.alloc_id);
   const bool needs_another = signer == nullptr || !signer->is_running();

@@ -20,7 +20,12 @@ namespace core::client {
 class DnsReads {
  public:
   DnsReads(const Config& config, Calls& calls, const ServerLink& link, const Allocations& allocations)
-      : settings_(config.dns), link_(link), allocations_(allocations), calls_(calls), signing_(calls) {}
+      : settings_(config.dns),
+        is_needed_(config.dns.enabled || config.private_services.enabled),
+        link_(link),
+        allocations_(allocations),
+        calls_(calls),
+        signing_(calls) {}
 
   struct Result {
     boost::json::array rows;
@@ -55,6 +60,7 @@ class DnsReads {
   std::optional<Result> result_of(Turn& turn, const wire::rpc::Body& body);
 
   const DnsSettings& settings_;
+  const bool is_needed_;
   const ServerLink& link_;
   const Allocations& allocations_;
   Calls::Owner calls_;

@@ -11,6 +11,7 @@ namespace {
 constexpr std::size_t max_held_dns_queries = 1024;
 constexpr std::size_t max_held_for_unknown_senders = 256;  // so that strangers cannot take all places
 constexpr Duration dns_sender_delay = 2s;
+constexpr Duration dns_rules_delay = 4s;  // resolvers ask again after five
 
 }  // namespace
 
@@ -26,17 +27,28 @@ void DnsServer::serve(Turn& turn, const world::DnsQueried& query, Instant since)
       hold(since + dns_sender_delay, max_held_for_unknown_senders))
     return;
   const DnsRights rights{asker.may_resolve, asker.may_forward};
-  const DnsName name = queried_dns_name(query, settings_, asker.alloc != nullptr ? asker.alloc->namespace_ : "");
-  if (is_forwarded(name, rights))
-    return forwarder_.forward(turn, query, asker.owner != nullptr ? *asker.owner : DnsOwner{});
+  static const DnsOwner nobody;
+  const DnsOwner& owner = asker.owner != nullptr ? *asker.owner : nobody;
+  DnsName name =
+      queried_dns_name(query, settings_, asker.alloc != nullptr ? asker.alloc->namespace_ : "", owner.caller);
+  using Rules = ServiceRoutes::State;
+  Rules rules = name.is_short ? routes_.state(owner.caller.network, short_name_of(name)) : Rules::absent;
   KnownDnsInstances instances;
-  if (needs_instances(name, rights) && askers_.has_started()) {
+  if (needs_instances(name, rights) && askers_.has_started() && rules != Rules::written) {
     DnsCatalog::Found found = catalog_.find(turn.now.instant, name.namespace_, name.service);
     if (hold(found.wait_until, max_held_dns_queries)) return;
     if (found.is_known) instances = std::move(found.instances);
-    if (found.is_known && found.is_stale) ++stale_answers_;
+    if (found.is_known && found.is_stale && !instances->empty()) ++stale_answers_;
   }
-  world::AnswerDns answer = answer_dns_query(query, name, rights, std::move(instances), settings_, turn.rng);
+  const bool is_service = name.is_short && (rules != Rules::absent || names_a_service(owner.caller, name, instances));
+  if (is_service && !owner.caller.network.empty()) rules = routes_.want(owner.caller.network, short_name_of(name));
+  if (rules == Rules::pending && hold(since + dns_rules_delay, max_held_dns_queries)) return;
+  if (name.is_bare && !is_service) name = {};
+  if (is_forwarded(name, rights)) return forwarder_.forward(turn, query, owner);
+  world::AnswerDns answer = is_service
+                                ? answer_short_name(query, name, rights, owner.caller, rules == Rules::written,
+                                                    std::move(instances), settings_, turn.rng)
+                                : answer_dns_query(query, name, rights, std::move(instances), settings_, turn.rng);
   ++answers_.at(static_cast<std::size_t>(answer.code));
   turn.out.emplace_back(std::move(answer));
 }
@@ -44,7 +56,7 @@ void DnsServer::serve(Turn& turn, const world::DnsQueried& query, Instant since)
 void DnsServer::wake(Turn& turn) {
   if (deadline() > turn.now.instant) return;
   if (std::exchange(followed_version_, askers_.owners_version()) != askers_.owners_version())
-    forwarder_.follow(turn, askers_.owners());
+    forwarder_.follow(turn, askers_.owners(), askers_.shortcuts());
   seen_version_ = version();
   release_at_ = Instant::never();
   for (const Held& held : std::exchange(held_, {})) serve(turn, held.query, held.since);

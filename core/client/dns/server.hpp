@@ -1,5 +1,5 @@
-// Answers DNS queries. A query waits briefly if its sender may be a container that is starting, or if its service is
-// being read from the servers.
+// Answers DNS queries. A query waits briefly if its sender may be a container that is starting, if its service is
+// being read from the servers, or if the rules for a short name are being written.
 //
 // Invariant: each query is answered or passed to the forwarder exactly once.
 #pragma once
@@ -12,13 +12,15 @@
 #include "core/client/dns/askers.hpp"
 #include "core/client/dns/catalog.hpp"
 #include "core/client/dns/forwarder.hpp"
+#include "core/client/dns/routes.hpp"
 
 namespace core::client {
 
 class DnsServer {
  public:
-  DnsServer(const Config& config, const DnsAskers& askers, DnsCatalog& catalog, DnsForwarder& forwarder)
-      : settings_(config.dns), askers_(askers), catalog_(catalog), forwarder_(forwarder) {}
+  DnsServer(const Config& config, const DnsAskers& askers, DnsCatalog& catalog, ServiceRoutes& routes,
+            DnsForwarder& forwarder)
+      : settings_(config.dns), askers_(askers), catalog_(catalog), routes_(routes), forwarder_(forwarder) {}
 
   DnsCounts counts() const;
 
@@ -35,12 +37,13 @@ class DnsServer {
     world::DnsQueried query;
     Instant since;
   };
-  std::uint64_t version() const { return askers_.version() + catalog_.version(); }
+  std::uint64_t version() const { return askers_.version() + catalog_.version() + routes_.version(); }
   void serve(Turn& turn, const world::DnsQueried& query, Instant since);
 
   const DnsSettings& settings_;
   const DnsAskers& askers_;
   DnsCatalog& catalog_;
+  ServiceRoutes& routes_;
   DnsForwarder& forwarder_;
   std::vector<Held> held_;
   Instant release_at_ = Instant::never();

@@ -1,4 +1,4 @@
-// The settings of the client's DNS server.
+// The settings with which tasks find and reach services.
 #pragma once
 
 #include <cstdint>
@@ -23,5 +23,12 @@ struct DnsSettings {
   bool acl_enabled = false;
 };
 BOOST_DESCRIBE_STRUCT(DnsSettings, (), (enabled, address, port, domain, ttl, recursors, allow_from, acl_enabled))
+
+/// See docs/jobs/private-services.md.
+struct PrivateServices {
+  bool enabled = false;
+  std::vector<std::string> allow_from{};  // further networks that may reach unpublished ports
+};
+BOOST_DESCRIBE_STRUCT(PrivateServices, (), (enabled, allow_from))
 
 }  // namespace core::client

@@ -1,5 +1,6 @@
 #include "core/client/dns/standby.hpp"
 
+#include "core/client/dns/short_names.hpp"
 #include "core/world/dns_relay.hpp"
 
 namespace core::client {
@@ -37,12 +38,25 @@ KnownDnsInstances DnsStandby::find(const DnsName& name) const {
   return out;
 }
 
-std::variant<world::AnswerDns, DnsStandby::Forward> DnsStandby::decide(const world::DnsQueried& query, Rng& rng) const {
+std::variant<world::AnswerDns, DnsStandby::Forward, DnsStandby::WriteRules> DnsStandby::decide(
+    const world::DnsQueried& query, Rng& rng) const {
   const world::DnsSender* const task = world::find_dns_sender(fallback_.senders, query);
   const world::DnsSender sender = task != nullptr ? *task : world::DnsSender{};
   const DnsRights rights =
       task != nullptr ? DnsRights{true, task->may_forward} : rights_of_dns_stranger(query, settings_, allowed_);
-  const DnsName name = queried_dns_name(query, settings_, sender.namespace_);
+  const world::ServiceCaller& caller = sender.caller;
+  DnsName name = queried_dns_name(query, settings_, sender.namespace_, caller);
+  if (const KnownDnsInstances all = name.is_short ? find(name) : std::nullopt;
+      name.is_short && names_a_service(caller, name, all)) {
+    const auto answer = [&](bool has_rules) {
+      return answer_short_name(query, name, rights, caller, has_rules, all, settings_, rng);
+    };
+    if (caller.network.empty() || !all) return answer(false);
+    const ShortName own = short_name_of(name);
+    return WriteRules{write_service_rules(caller, own, instances_for(caller, own, *all), fallback_.shortcuts),
+                      answer(true), answer(false)};
+  }
+  if (name.is_bare) name = {};
   if (is_forwarded(name, rights)) return Forward{sender.alloc_id, fallback_.upstreams.at(sender.upstream)};
   return answer_dns_query(query, name, rights, needs_instances(name, rights) ? find(name) : std::nullopt, settings_,
                           rng);

@@ -25,7 +25,13 @@ class DnsStandby {
     std::string alloc_id;
     world::DnsUpstream upstream;
   };
-  std::variant<world::AnswerDns, Forward> decide(const world::DnsQueried& query, Rng& rng) const;
+  /// Run the program, unless it has succeeded before, and send the answer for its result.
+  struct WriteRules {
+    world::RunProgram program;
+    world::AnswerDns after_success;
+    world::AnswerDns after_failure;
+  };
+  std::variant<world::AnswerDns, Forward, WriteRules> decide(const world::DnsQueried& query, Rng& rng) const;
 
   const world::SetDnsFallback& fallback() const { return fallback_; }
   /// The whole copy (copy.hpp), for the next agent.

@@ -20,13 +20,6 @@ DnsName dns_address_name(const std::string& hex) {
   return address ? DnsName{.kind = DnsName::Kind::address, .address = *address} : DnsName{DnsName::Kind::missing};
 }
 
-// A label may hold any bytes, including the API's wildcard namespace.
-bool is_plain_dns_label(std::string_view label) {
-  return std::ranges::all_of(dns_lower(label), [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
-  });
-}
-
 // `labels` are those before "service".
 DnsName dns_service_name(std::span<const std::string> labels, const std::string& namespace_) {
   if (labels.empty() || (labels.size() == 1 && labels.front().starts_with('_'))) return {DnsName::Kind::branch};
@@ -80,7 +73,19 @@ Address dns_address(const std::string& text, std::uint16_t port) {
   return {Address::parse(text.contains(':') ? '[' + text + "]:1" : text + ":1").value_or(Address{}).ip, port};
 }
 
-DnsName parse_dns_name(std::span<const std::string> labels, std::string_view domain) {
+bool is_plain_dns_label(std::string_view label) {
+  return std::ranges::all_of(dns_lower(label), [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-' || c == '_';
+  });
+}
+
+void keep_best_instances(std::vector<const DnsInstance*>& instances) {
+  if (instances.empty()) return;
+  const std::uint8_t best = std::ranges::min(instances, {}, &DnsInstance::fallback)->fallback;
+  std::erase_if(instances, [&](const DnsInstance* one) { return one->fallback != best; });
+}
+
+DnsName parse_dns_name(std::span<const std::string> labels, std::string_view domain, bool has_short_names) {
   const auto take = [&](std::string_view last) {
     const bool is_there = !labels.empty() && dns_lower(labels.back()) == last;
     if (is_there) labels = labels.first(labels.size() - 1);
@@ -93,6 +98,11 @@ DnsName parse_dns_name(std::span<const std::string> labels, std::string_view dom
   }
   if (labels.empty()) return {DnsName::Kind::apex};
   if (take("service")) return dns_service_name(labels, "");
+  if (has_short_names && (labels.size() == 2 || labels.size() == 3) && dns_lower(labels[1]) == short_name_label) {
+    DnsName out = dns_service_name(labels.first(1), labels.size() == 3 ? labels[2] : "");
+    out.is_short = out.kind == DnsName::Kind::service;
+    return out;
+  }
   const std::string& top = labels.back();
   labels = labels.first(labels.size() - 1);
   if (labels.empty() || take("service")) return dns_service_name(labels, top);
@@ -109,10 +119,7 @@ world::AnswerDns dns_records(const DnsName& name, std::uint16_t type, std::vecto
   });
   if (!name.tag.empty())
     std::erase_if(instances, [&](const DnsInstance* one) { return std::ranges::count(one->tags, name.tag) == 0; });
-  if (!instances.empty()) {
-    const std::uint8_t best = std::ranges::min(instances, {}, &DnsInstance::fallback)->fallback;
-    std::erase_if(instances, [&](const DnsInstance* one) { return one->fallback != best; });
-  }
+  keep_best_instances(instances);
   if (name.kind == DnsName::Kind::missing || (name.kind == DnsName::Kind::service && instances.empty() && !is_branch))
     out.code = world::DnsCode::no_such_name;
   if (name.kind == DnsName::Kind::apex && type == world::dns_type::soa) out.answers.push_back({domain, type});

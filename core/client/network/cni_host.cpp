@@ -10,6 +10,7 @@
 #include "core/base/backoff.hpp"
 #include "core/base/text.hpp"
 #include "core/client/node/node.hpp"
+#include "core/client/node/node_networks.hpp"
 
 namespace core::client {
 namespace {
@@ -65,7 +66,7 @@ CniHost::CniHost(const Config& config, Calls& calls, LocalNode& node)
       plugin_folders_(base::split<std::string>(config.cni_path, ":")),
       network_folder_(config.cni_config_dir),
       bridge_(config.bridge),
-      maps_by_address_(!config.bind_wildcard_default_host_network || !config.host_networks.empty()) {
+      maps_by_address_(maps_ports_by_address(config)) {
   if (config.cni_path == default_plugin_dir)
     plugin_folders_.insert(plugin_folders_.end(), distribution_folders.begin(), distribution_folders.end());
 }

@@ -4,6 +4,7 @@
 
 #include "core/base/utf8.hpp"
 #include "core/client/node/node.hpp"
+#include "core/model/machine_warnings.hpp"
 
 namespace core::client {
 namespace {
@@ -18,6 +19,19 @@ void LocalNode::change(Turn& turn, base::FunctionRef<void(model::Node&)> edit) {
   edit(node_);
   node_.computed_class = computed_class(node_);
   if (differs_for_servers(before, node_)) turn.tell(NodeChanged{});
+}
+
+bool LocalNode::set_warning(Turn& turn, std::string_view key, const std::string& value) {
+  const std::string name = std::string(model::machine_warning::attribute_prefix).append(key);
+  const auto old = node_.attributes.find(name);
+  if (old != node_.attributes.end() ? old->second == value : value.empty()) return false;
+  change(turn, [&](model::Node& node) {
+    if (value.empty())
+      node.attributes.erase(name);
+    else
+      node.attributes[name] = value;
+  });
+  return true;
 }
 
 void LocalNode::add_event(Turn& turn, std::string subsystem, std::string message,

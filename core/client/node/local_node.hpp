@@ -19,6 +19,9 @@ class LocalNode {
   void set(model::Node node) { node_ = std::move(node); }
   /// Applies `edit`, recomputes the node class, and emits NodeChanged if the servers need the update.
   void change(Turn& turn, base::FunctionRef<void(model::Node&)> edit);
+  /// Sets a machine warning (model/machine_warnings.hpp), or removes it if `value` is empty. Returns true if that is a
+  /// change.
+  bool set_warning(Turn& turn, std::string_view key, const std::string& value);
   /// Adds a node event, which the next registration carries, and emits NodeChanged. Only the newest few are kept until
   /// then. Each registration is a Raft write, so the caller must limit how often it calls this.
   void add_event(Turn& turn, std::string subsystem, std::string message,

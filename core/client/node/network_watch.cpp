@@ -8,6 +8,7 @@
 #include "core/client/node/node_networks.hpp"
 #include "core/client/servers/stranded.hpp"
 #include "core/model/machine_warnings.hpp"
+#include "core/model/private_services.hpp"
 
 namespace core::client {
 namespace {
@@ -57,24 +58,31 @@ std::string exposed_address(const ClusterNetwork& cluster, const std::vector<bas
   return "";
 }
 
+// Unless a mapping names an address, the CNI plugin maps a port on all of them.
+std::string open_bridge_address(const Config& config, const std::vector<base::HostAddress>& outer) {
+  if (config.private_services.enabled || maps_ports_by_address(config)) return "";
+  for (const base::HostAddress& one : outer)
+    if (base::is_public(one.address) && one.address.ip.size() == 4) return one.address.ip_text();
+  return "";
+}
+
 }  // namespace
 
 void announce_networks(Turn& turn, LocalNode& node, const Config& config, const world::HostFingerprinted& host) {
   namespace warning = model::machine_warning;
-  const auto set_warning = [&](const char* key, const std::string& value) {
-    const std::string name = std::string(warning::attribute_prefix) + key;
-    if (!value.empty())
-      node.change(turn, [&](model::Node& changed) { changed.attributes[name] = value; });
-    else if (node.get().attributes.contains(name))
-      node.change(turn, [&](model::Node& changed) { changed.attributes.erase(name); });
-  };
   OfferedAddresses offered = offered_by(node.get());
   const bool has_address = offered.contains(std::string(default_host_network));
   const std::vector<base::HostAddress> outer = outer_addresses_of(host, config);
   const std::string missing = has_address ? "" : missing_address(config, outer);
   if (!missing.empty()) turn.log(world::LogLevel::warn, "the node has no address for ports yet", {{"reason", missing}});
-  set_warning(warning::no_address, missing);
-  set_warning(warning::open_to_public, exposed_address(config.cluster_network, outer));
+  node.set_warning(turn, warning::no_address, missing);
+  node.set_warning(turn, warning::open_to_public, exposed_address(config.cluster_network, outer));
+  const std::string open = open_bridge_address(config, outer);
+  if (!open.empty() || node.get().attributes.contains(model::open_bridge_attribute))
+    node.change(turn, [&](model::Node& changed) {
+      changed.attributes[model::open_bridge_attribute] = open;
+      if (open.empty()) changed.attributes.erase(model::open_bridge_attribute);
+    });
   // A network that is not up yet may bring the old address back.
   turn.tell(AddressesChanged{has_address ? addresses_of(host) : std::set<std::string>{}, std::move(offered)});
 }

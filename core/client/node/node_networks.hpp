@@ -18,6 +18,11 @@ std::vector<base::HostAddress> outer_addresses_of(const world::HostFingerprinted
 /// The only address of the default host network, if the configuration says so. The host may not have it yet.
 std::optional<Address> only_address(const Config& config);
 
+/// Whether the ports of `bridge` groups are mapped on their own addresses only.
+inline bool maps_ports_by_address(const Config& config) {
+  return !config.bind_wildcard_default_host_network || !config.host_networks.empty();
+}
+
 /// Replaces the node's main address and its host networks, which are listed first in its resources.
 void set_networks(model::Node& node, const Config& config, const world::HostFingerprinted& host);
 

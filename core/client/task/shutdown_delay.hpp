@@ -42,4 +42,15 @@ inline bool has_any_service(const model::TaskGroup& group) {
   return has_service(group, [](const model::Service&) { return true; });
 }
 
+/// The time in which a change of a service reaches the rules of its callers.
+inline constexpr Duration time_to_leave_rules = 2s;
+/// With `private_services`, a group that has Nomad services and no delay of its own waits for its callers' rules.
+inline Duration group_shutdown_delay(const model::TaskGroup& group, bool has_private_services) {
+  if (group.shutdown_delay || !has_private_services) return group.shutdown_delay.value_or(Duration{});
+  const bool waits_enough = std::ranges::all_of(
+      group.tasks, [](const model::Task& task) { return task.shutdown_delay >= time_to_leave_rules; });
+  const bool is_called = has_service(group, [](const model::Service& one) { return one.provider == "nomad"; });
+  return is_called && !waits_enough ? time_to_leave_rules : Duration{};
+}
+
 }  // namespace core::client

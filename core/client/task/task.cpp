@@ -66,12 +66,15 @@ TaskRunner::Config runner_config(const Facilities& facilities, const Placement& 
   if (!task.kill_signal.empty())
     config.kill_signal = task.kill_signal.starts_with("SIG") ? task.kill_signal : "SIG" + task.kill_signal;
   config.shutdown_delay = task.shutdown_delay;
-  config.group_shutdown_delay = placement.group->shutdown_delay.value_or(Duration{});
+  config.group_shutdown_delay = group_shutdown_delay(*placement.group, facilities.config.private_services.enabled);
   config.has_services = has_any_service(*placement.group);
   const bool rolls = std::ranges::any_of(task.templates, [](const auto& one) { return one.max_parallel > 0; });
   config.restart_unlists_group = std::ranges::any_of(placement.group->services, [&](const model::Service& service) {
     return (service.only_serving || rolls) && (has_hook(task, "") || service.task_name == task.name);
   });
+  // The rules of short names have only serving instances, so the restart of any main task unlists the group.
+  if (facilities.config.private_services.enabled && !placement.group->shutdown_delay && has_hook(task, ""))
+    config.restart_unlists_group = true;
   return config;
 }
 

@@ -86,7 +86,8 @@ std::expected<drivers::TaskOrder, drivers::Refused> Task::order() const {
                             .user = user_of(place()),
                             .planned = runner_.stored().handle,
                             .node_cpu_mhz = model::capacity_of(facilities_.node.get()).cpu,
-                            .name_server_count = prepared_->name_server_count};
+                            .name_server_count = prepared_->name_server_count,
+                            .name_searches = prepared_->name_searches};
 }
 
 void Task::carry_out(Turn& turn, const TaskRunner::Start&) {

@@ -203,8 +203,10 @@ std::string set_names(Parts& parts) {
   parts.host_config["ExtraHosts"] =
       engine::is_mounted(parts.order, "/etc/hosts") ? json::array{} : as_list(config.extra_hosts);
   model::DnsConfig dns{config.dns_servers, config.dns_search_domains, config.dns_options};
-  if (dns.servers.empty() && !parts.order.name_server.empty())
+  if (dns.servers.empty() && !parts.order.name_server.empty()) {
     dns.servers.assign(parts.order.name_server_count, parts.order.name_server);
+    if (dns.searches.empty()) dns.searches = parts.order.name_searches;
+  }
   if (engine::is_mounted(parts.order, "/etc/resolv.conf")) dns = {};
   for (const std::string& server : dns.servers)
     if (!engine::is_address(server)) return fmt::format("invalid ip address for container dns server: \"{}\"", server);

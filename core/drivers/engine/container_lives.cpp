@@ -30,6 +30,9 @@ world::TaskHandle Containers::addresses_of(const boost::json::value& container) 
     world::TaskHandle out;
     out.address = text_at(network, "/IPAddress");
     out.address_ipv6 = text_at(network, "/GlobalIPv6Address");
+    // A remote engine's path means nothing here.
+    if (api_.endpoint().starts_with("unix://"))
+      out.network_namespace = text_at(container, "/NetworkSettings/SandboxKey");
     out.in_named_network = settings_.advertises_all_addresses || (name != "bridge" && name != "podman");
     if (!out.address.empty() || !out.address_ipv6.empty()) return out;
   }

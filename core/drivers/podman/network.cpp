@@ -122,8 +122,11 @@ std::string set_names(Spec& spec) {
   if (!engine::is_mounted(spec.order, "/etc/hosts")) spec.body["hostadd"] = engine::as_list(config.extra_hosts);
   Words servers = spec.plugin.dns_servers;
   // The client's DNS server cannot tell a rootless container from other processes of its user.
-  if (servers.empty() && !spec.order.name_server.empty() && !spec.service.rootless)
+  if (servers.empty() && !spec.order.name_server.empty() && !spec.service.rootless) {
     servers.assign(spec.order.name_server_count, spec.order.name_server);
+    if (!spec.order.name_searches.empty() && !engine::is_mounted(spec.order, "/etc/resolv.conf"))
+      spec.body["dns_search"] = engine::as_list(spec.order.name_searches);
+  }
   if (!engine::is_mounted(spec.order, "/etc/resolv.conf")) spec.body["dns_server"] = engine::as_list(servers);
   return "";
 }

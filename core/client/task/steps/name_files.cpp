@@ -74,6 +74,7 @@ class NameFiles final : public Step {
     const bool is_in_group_network = own_network(turn.place.group) != nullptr && !options.leaves_group_network;
     // Otherwise the container engine writes the file, from drivers::TaskOrder::name_server.
     writes_resolver_ = dns || is_in_group_network || files != drivers::Files::image;
+    has_own_searches_ = dns && !dns->searches.empty();
     name_server_ = !dns || dns->servers.empty() ? client_name_server(turn.place, options) : "";
     if (!name_server_.empty())
       use_own_server(turn, dns.value_or(model::DnsConfig{}), resolver_engine(turn.place));
@@ -139,6 +140,12 @@ class NameFiles final : public Step {
           if (!engine.empty()) return use_own_server(next, found, "");
           const std::size_t recursors = std::min(next.config.dns.recursors.size(), max_name_servers);
           next.prepared.name_server_count = recursors > 0 ? recursors : dns_upstream_of(found).servers.size();
+          if (next.config.private_services.enabled) {
+            // A job's own search list keeps its meaning.
+            found.searches.insert(has_own_searches_ ? found.searches.end() : found.searches.begin(),
+                                  fmt::format("{}.{}", short_name_label, next.config.dns.domain));
+            next.prepared.name_searches = found.searches;
+          }
           if (!writes_resolver_) return written(next, "");
           found.servers.assign(next.prepared.name_server_count, name_server_);
           std::string text = resolv_conf(found, {});
@@ -179,6 +186,7 @@ class NameFiles final : public Step {
   std::string host_server_;  // see host_server_of()
   std::string name_server_;  // the client's DNS server, if the task uses it
   bool writes_resolver_ = false;
+  bool has_own_searches_ = false;
 };
 
 }  // namespace

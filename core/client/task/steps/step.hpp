@@ -91,6 +91,7 @@ struct Prepared {
   std::vector<world::TaskDevice> devices{};
   Variables device_env{};             // the variables that device plugins have set
   std::size_t name_server_count = 1;  // see drivers::TaskOrder
+  std::vector<std::string> name_searches{};
 };
 
 struct StepTurn;
