@@ -16,6 +16,7 @@
 #include "io-sim/host/instruments.hpp"
 #include "io-sim/host/machinery.hpp"
 #include "io-sim/host/networks.hpp"
+#include "io-sim/host/packet_filter.hpp"
 #include "io-sim/host/plugin_effects.hpp"
 #include "io-sim/host/programs.hpp"
 #include "io-sim/host/sessions.hpp"
@@ -52,15 +53,16 @@ class Host {
   ~Host() = default;
 
   template <class Effect>
-  static constexpr bool plays = host_takes<Effect, AgentLink, Tasks, AllocFiles, Artifacts, Networks, Sessions,
-                                           Programs, EngineSocket, Instruments, TaskSockets, DnsSockets, PluginEffects>;
+  static constexpr bool plays =
+      host_takes<Effect, AgentLink, Tasks, AllocFiles, Artifacts, Networks, Sessions, Programs, EngineSocket,
+                 Instruments, TaskSockets, DnsSockets, PluginEffects, PacketFilter>;
   template <class Effect>
     requires plays<Effect>
   void on(const Effect& effect) {
     const auto tell = [&]<class... Parts>(Parts&... parts) { (tell_part(parts, effect), ...); };
     // Tasks write their logs before files are read.
     tell(link_, tasks_, files_, artifacts_, networks_, sessions_, programs_, engine_, instruments_, sockets_, dns_,
-         plugins_);
+         plugins_, packet_filter_);
   }
 
   /// Processes and containers, those that have ended too.
@@ -72,6 +74,7 @@ class Host {
   /// By allocation: its tasks.
   const std::map<std::string, std::vector<std::string>>& folders() const { return files_.folders(); }
   const std::map<std::string, Network>& networks() const { return networks_.all(); }
+  const PacketFilter& packet_filter() const { return packet_filter_; }
   const std::set<std::string>& volume_mounts() const { return volumes_.mounts(); }
   std::size_t staged_artifacts() const { return artifacts_.staged(); }
   const std::set<core::world::TaskKey>& sockets() const { return sockets_.open; }
@@ -125,7 +128,8 @@ class Host {
   EngineSocket engine_{link_, tasks_};
   Instruments instruments_{link_, machinery_, tasks_, networks_};
   TaskSockets sockets_;
-  DnsSockets dns_{link_};
+  PacketFilter packet_filter_{link_};
+  DnsSockets dns_{link_, packet_filter_};
   PluginEffects plugins_{link_, machinery_, tasks_};
 };
 

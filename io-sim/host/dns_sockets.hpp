@@ -10,6 +10,7 @@
 
 #include "core/world/dns.hpp"
 #include "io-sim/host/agent_link.hpp"
+#include "io-sim/host/packet_filter.hpp"
 
 namespace core::client {
 class DnsStandby;
@@ -21,7 +22,7 @@ class DnsSockets {
  public:
   using Answered = std::function<void(const core::world::AnswerDns&)>;
 
-  explicit DnsSockets(AgentLink& link) : link_(link) {}
+  DnsSockets(AgentLink& link, PacketFilter& filter) : link_(link), filter_(filter) {}
 
   void on(const core::world::ListenDns& listen);
   void on(const core::world::CloseDns& close) { listeners_.erase(close.alloc_id); }
@@ -41,7 +42,8 @@ class DnsSockets {
   const core::world::SetDnsFallback& fallback() const { return fallback_; }
   /// Whether the standby of an agent that has ended listens at `to` in the network `alloc_id`.
   bool has_standby(const core::Address& to, const std::string& alloc_id) const;
-  /// What that standby answers, or nullopt if it forwards the query. Requires has_standby().
+  /// What that standby answers, or nullopt if it forwards the query. For a short name, it also writes the rules.
+  /// Requires has_standby().
   std::optional<core::world::AnswerDns> standby_answer(const core::world::DnsQueried& query) const;
   void agent_ended();
   void lose_power() { left_.clear(); }
@@ -58,6 +60,7 @@ class DnsSockets {
   };
 
   AgentLink& link_;
+  PacketFilter& filter_;
   std::map<std::string, core::Address> listeners_;
   core::world::SetDnsFallback fallback_;
   std::shared_ptr<core::client::DnsStandby> standby_;  // of the running agent

@@ -61,6 +61,7 @@ void Host::lose_power(Engine::Ending containers) {
   tasks_.lose_power();
   plugins_.lose_power();
   dns_.lose_power();
+  packet_filter_.lose_power();
   networks_.all().clear();
   volumes_.lose_power();
   files_.lose_memory();

@@ -63,6 +63,7 @@ CommandResult Programs::run_on_host(const world::RunProgram& program) const {
 
 void Programs::on(const world::RunProgram& program) {
   if (program.env.contains("CNI_COMMAND")) return networks_.run_plugin(program);
+  if (PacketFilter::is_nft(program)) return;
   if (run_secret_provider(link_, machinery_, program)) return;
   if (Volumes::is_helper(program)) return volumes_.run_helper(program);
   if (!program.inside && program.argv.front() == "consul") return run_consul(link_, program);

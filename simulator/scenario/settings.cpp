@@ -39,6 +39,7 @@ bool is_taken(std::string_view key) { return std::find(taken.begin(), taken.end(
 bool is_taken(const Type& type, std::string_view key) {
   return is_taken(key) && &type != &core::describe::type_of<agent::config::AclConfig>() &&
          &type != &core::describe::type_of<agent::config::ClientDns>() &&
+         &type != &core::describe::type_of<agent::config::ClientPrivateServices>() &&
          &type != &core::describe::type_of<agent::config::AuditConfig>() &&
          &type != &core::describe::type_of<agent::config::BackupConfig>();
 }

@@ -10,7 +10,7 @@ namespace simulator {
 namespace {
 
 void check_visitor(VisitorPlan& plan, const yaml::Value& value, Reading& reading) {
-  const std::vector<std::string_view> ways{"dns", "template", "balancer", "api"};
+  const std::vector<std::string_view> ways{"dns", "name", "template", "balancer", "api"};
   if (std::ranges::count(ways, plan.via) == 0)
     reading.fail(place_of(value, "via"), '"' + plan.via + '"', one_of(ways), nearest(plan.via, ways));
   if (plan.via == "balancer" && plan.job.empty())
@@ -32,7 +32,7 @@ void describe(Keys<VisitorPlan>& keys) {
   keys.named("a visitor")
       .key("service", &VisitorPlan::service, "a service of the provider nomad; the name may end in \"*\"")
       .required()
-      .key("via", &VisitorPlan::via, "how it finds the service: dns (the default), template, balancer or api")
+      .key("via", &VisitorPlan::via, "how it finds the service: dns (the default), name, template, balancer or api")
       .key("job", &VisitorPlan::job,
            "the job whose tasks make the requests, or are the balancers; may end in \"*\" (default: any job)")
       .key("on", &VisitorPlan::on, "names of the machines whose tasks or agents it uses (default: all)")

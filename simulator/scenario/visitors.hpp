@@ -16,7 +16,7 @@ namespace simulator {
 struct VisitorPlan {
   Place place;
   std::string service;      // may end in "*"
-  std::string via = "dns";  // or "template", "balancer" or "api"
+  std::string via = "dns";  // or "name", "template", "balancer" or "api"
   std::string job;          // whose tasks are the callers or the balancers; may end in "*"; empty: any
   TextList on;              // the names of the machines whose tasks or agents it uses; empty: all
   core::Duration every{250'000'000};

@@ -1,4 +1,5 @@
-// One task on each machine asks its name server for the service before each request.
+// One task on each machine asks its name server for the service before each request. With `via: name` it asks only
+// once in its life, for the short name, and its requests go where the rules of its network send that address.
 #include <map>
 #include <ranges>
 
@@ -27,7 +28,11 @@ class WayByDns final : public VisitorWay {
     }
     for (Query& query : round) {
       query.visit.weight = 1 / static_cast<double>(round.size());
-      ask(std::make_shared<Query>(std::move(query)));
+      const auto kept = kept_.find({query.visit.node, query.key});
+      if (kept != kept_.end() && kept->second.incarnation == query.incarnation)
+        connect(query, kept->second.address);
+      else
+        ask(std::make_shared<Query>(std::move(query)));
     }
   }
 
@@ -49,6 +54,34 @@ class WayByDns final : public VisitorWay {
     bool is_over = false;
   };
 
+  struct Kept {
+    std::uint64_t incarnation = 0;
+    core::Address address;
+  };
+
+  bool uses_short_name() const { return scene_.plan.via == "name"; }
+
+  // A neighbour's own address stands for the instance that has it.
+  void connect(Query& query, const core::Address& address) {
+    const io_sim::Host& host = world_.host(query.visit.node);
+    const std::string& container = host.tasks().at(query.key).handle.container;
+    const std::string network = host.networks().contains(query.key.alloc_id) ? "/run/netns/" + query.key.alloc_id
+                                                                             : "/run/docker/netns/" + container;
+    query.visit.list = host.packet_filter().targets(network, address);
+    for (core::Address& target : query.visit.list)
+      for (const checkers::VisitedInstance& instance : scene_.service.instances)
+        if (instance.node == query.visit.node && is_address_of(host, instance.alloc->id, target))
+          target = instance.address;
+    query.visit.nothing_found = "is refused";
+    finish(query);
+  }
+
+  bool is_address_of(const io_sim::Host& host, const std::string& alloc_id, const core::Address& target) {
+    if (const auto network = host.networks().find(alloc_id); network != host.networks().end())
+      inner_ips_[alloc_id] = network->second.address;
+    return inner_ips_[alloc_id] == target.ip_text();
+  }
+
   Machine& follow(NodeId node) {
     Machine& machine = machines_.try_emplace(node, Machine{{.node = node, .uses_dns = true}}).first->second;
     const std::string boot_id = world_.host(node).boot_id();
@@ -63,12 +96,23 @@ class WayByDns final : public VisitorWay {
   void ask(const std::shared_ptr<Query>& query) {
     const NodeId node = query->visit.node;
     core::world::DnsQueried message = query->route.query;
-    message.type = core::world::dns_type::srv;
-    message.labels = {scene_.service.name, "service", scene_.service.namespace_};
+    message.type = uses_short_name() ? core::world::dns_type::a : core::world::dns_type::srv;
+    message.labels = {scene_.service.name, uses_short_name() ? "virtual" : "service", scene_.service.namespace_};
     for (const auto label : scene_.cluster.plan(node).config->client.dns.domain | std::views::split('.'))
       if (!label.empty()) message.labels.emplace_back(label.begin(), label.end());
     const auto answered = [this, query](const core::world::AnswerDns& answer) {
-      for (const core::world::DnsRecord& record : answer.answers) query->visit.list.push_back(record.address);
+      if (uses_short_name() && !answer.answers.empty() && !world_.node_at(answer.answers.front().address)) {
+        kept_[{query->visit.node, query->key}] = {query->incarnation, answer.answers.front().address};
+        if (!query->is_over && is_alive(*query)) connect(*query, answer.answers.front().address);
+        query->is_over = true;
+        return;
+      }
+      for (const core::world::DnsRecord& record : answer.answers) {
+        core::Address& found = query->visit.list.emplace_back(record.address);
+        // A caller without rules is told the instances that are on their usual port.
+        for (const checkers::VisitedInstance& instance : scene_.service.instances)
+          if (uses_short_name() && instance.address.ip == found.ip) found = instance.address;
+      }
       if (answer.answers.empty()) query->visit.nothing_found = "gets " + core::describe::text_of(answer.code);
       finish(*query);
     };
@@ -84,17 +128,22 @@ class WayByDns final : public VisitorWay {
     });
   }
 
-  void finish(Query& query) {
-    if (std::exchange(query.is_over, true)) return;
+  bool is_alive(const Query& query) const {
     const auto& tasks = world_.host(query.visit.node).tasks();
     const auto task = tasks.find(query.key);
-    if (task != tasks.end() && task->second.incarnation == query.incarnation && scene_.is_at_work(task->second))
+    return task != tasks.end() && task->second.incarnation == query.incarnation && scene_.is_at_work(task->second);
+  }
+
+  void finish(Query& query) {
+    if (!std::exchange(query.is_over, true) && is_alive(query))
       scene_.report(follow(query.visit.node).caller, query.visit);
   }
 
   VisitScene scene_;
   io_sim::World& world_;
   std::map<NodeId, Machine> machines_;
+  std::map<std::pair<NodeId, core::world::TaskKey>, Kept> kept_;
+  std::map<std::string, std::string> inner_ips_;  // by allocation ID; a network forgets its address when it ends
 };
 
 }  // namespace

@@ -10,9 +10,12 @@ namespace simulator {
 
 std::string never_served_text(const std::string& name, const VisitorPlan& plan) {
   const std::string task = plan.job.empty() ? "a task" : "a task of the job " + plan.job;
-  const std::string caller = plan.via == "dns"   ? task + " on a client with dns.enabled"
-                             : plan.via == "api" ? "a running agent"
-                                                 : task + " whose template lists it";
+  const std::string caller =
+      plan.via == "dns" ? task + " on a client with dns.enabled"
+      : plan.via == "name"
+          ? task + " in a network of its own, on a client with dns.enabled and private_services.enabled"
+      : plan.via == "api" ? "a running agent"
+                          : task + " whose template lists it";
   return fmt::format("the visitor {} was never served{}; it needs a working instance of the nomad service {}, and {}",
                      name, plan.from ? " after `from`" : "", plan.service, caller);
 }
@@ -46,10 +49,10 @@ void Visitors::visit(const Plans::value_type& visitor) {
     if (!is_named_by(plan.service, service.name)) continue;
     std::unique_ptr<VisitorWay>& way = ways_[{name, service.namespace_, service.name}].way;
     if (way == nullptr) {
-      const auto make = plan.via == "dns"        ? way_by_dns
-                        : plan.via == "template" ? way_by_template
-                        : plan.via == "balancer" ? way_by_balancer
-                                                 : way_by_api;
+      const auto make = plan.via == "dns" || plan.via == "name" ? way_by_dns
+                        : plan.via == "template"                ? way_by_template
+                        : plan.via == "balancer"                ? way_by_balancer
+                                                                : way_by_api;
       way = make({cluster_, plan, conditions_, service, committed_,
                   [this, &visitor, &service](const checkers::ServiceCaller& caller, const Visit& made) {
                     report(visitor, service, caller, made);
@@ -108,6 +111,7 @@ void Visitors::report(const Plans::value_type& visitor, const checkers::VisitedS
 
 void Visitors::note_success(const VisitorPlan& plan, const checkers::VisitedService& service, const Visit& visit) {
   if (plan.via == "dns") coverage_.reached("a visitor was served by way of DNS");
+  if (plan.via == "name") coverage_.reached("a visitor was served by way of a short name");
   if (plan.via == "template") coverage_.reached("a visitor was served by way of a template");
   if (plan.via == "balancer") coverage_.reached("a visitor was served by way of a balancer");
   if (plan.via == "api") coverage_.reached("a visitor was served by way of the API");

@@ -201,6 +201,7 @@ inline constexpr std::string_view points[] = {
     "an allocation was evicted for its devices",
     // visitors
     "a visitor was served by way of DNS",
+    "a visitor was served by way of a short name",
     "a visitor was served by way of a template",
     "a visitor was served by way of a balancer",
     "a visitor was served by way of the API",

@@ -161,7 +161,7 @@ DnsAnswers::Query DnsAnswers::understand(NodeId node, const core::world::DnsQuer
                                                         route->query.from == event.from &&
                                                         route->query.cgroup == event.cgroup)
       out.task = key;
-  if (event.labels.size() == 2) return out;
+  if (event.labels.size() == 2 || event.labels[1] == "virtual") return out;  // VISITOR judges short names
   const std::string& domain = cluster_.plan(node).config->client.dns.domain;
   auto end = event.labels.end() - 1 - std::count(domain.begin(), domain.end() - 1, '.');
   const auto asker = out.task ? committed_.alloc(out.task->alloc_id) : nullptr;

@@ -47,7 +47,7 @@ core::Duration time_to_run_checks(const core::model::TaskGroup& group) {
 }
 
 // The time for which an instance that is told to stop runs on after it has left the lists.
-core::Duration visited_shutdown_delay(const VisitedInstance& instance) {
+core::Duration visited_shutdown_delay(const Cluster& cluster, const VisitedInstance& instance) {
   const core::model::Allocation& alloc = *instance.alloc;
   if (!alloc.server_terminal() || core::model::is_lost_or_unknown(alloc) ||
       alloc.desired_transition.no_shutdown_delay == true)
@@ -55,6 +55,8 @@ core::Duration visited_shutdown_delay(const VisitedInstance& instance) {
   const core::model::TaskGroup& group = visited_group(instance);
   core::Duration shortest = core::Duration::max();
   for (const core::model::Task& task : group.tasks) shortest = std::min(shortest, task.shutdown_delay);
+  if (!group.shutdown_delay && cluster.plan(instance.node).config->client.private_services.enabled)
+    return std::max<core::Duration>(shortest, std::chrono::seconds(2));
   return group.shutdown_delay.value_or(core::Duration{}) + shortest;
 }
 
@@ -165,7 +167,7 @@ Deadline VisitedServices::time_to_know(const VisitedInstance& instance) const {
     case VisitedPhase::not_running:
       break;
   }
-  return {published - visited_shutdown_delay(instance), "an instance has just ended"};
+  return {published - visited_shutdown_delay(cluster_, instance), "an instance has just ended"};
 }
 
 void VisitedServices::look_at_host(VisitedInstance& instance) const {

@@ -29,6 +29,7 @@
 #include "simulator/rules/raft/steady.hpp"
 #include "simulator/rules/raft/trust.hpp"
 #include "simulator/rules/silence/silence.hpp"
+#include "simulator/rules/tasks/closed_ports.hpp"
 #include "simulator/rules/tasks/cut_off.hpp"
 #include "simulator/rules/tasks/device_users.hpp"
 #include "simulator/rules/tasks/dns_answers.hpp"
@@ -163,6 +164,8 @@ constexpr RuleRow cluster_rows[] = {
      Scope::region, rule_from<NodeFacts, &RuleSetup::cluster, &RuleSetup::scenario>},
     {"METADATA", "An agent contacts a cloud's metadata service only if its configuration names the cloud.",
      Scope::cluster, rule_from<MetadataUse>},
+    {"PRIVATE", "With `private_services`, a task's unpublished ports are closed from before its start until its end.",
+     Scope::cluster, rule_from<ClosedPorts>},
     {"KEYS", "One root key is active.", Scope::region, rule_from<RootKeys, &RuleSetup::region, &RuleSetup::scenario>},
     {"WRAPPED", "With Vault's transit engine, no root key is stored in clear.", Scope::region,
      rule_from<WrappedKeys, &RuleSetup::region, &RuleSetup::scenario>},
