@@ -9,7 +9,7 @@ target_sources(core_api
     history/history.cpp
     jobs/deployments.cpp jobs/evals.cpp jobs/evals_delete.cpp jobs/job_actions.cpp jobs/job_source.cpp jobs/job_statuses.cpp jobs/job_versions.cpp
     jobs/equivalent_job.cpp jobs/gateway_entries.cpp jobs/job_advice.cpp jobs/job_gates.cpp jobs/job_holds.cpp jobs/job_text.cpp jobs/last_known.cpp jobs/payload.cpp
-    jobs/jobs.cpp jobs/jobs_change.cpp jobs/jobs_launch.cpp jobs/jobs_write.cpp jobs/parsed_job.cpp jobs/scaling.cpp jobs/services.cpp jobs/spec.cpp
+    jobs/jobs.cpp jobs/jobs_change.cpp jobs/jobs_launch.cpp jobs/jobs_write.cpp jobs/parsed_job.cpp jobs/scaling.cpp jobs/services.cpp jobs/short_name_facts.cpp jobs/spec.cpp
     namespaces/authority.cpp namespaces/namespaces.cpp namespaces/other_regions.cpp
     nodes/node_identity.cpp nodes/node_metadata.cpp nodes/node_pools.cpp nodes/nodes.cpp nodes/usage.cpp
     operator/autopilot.cpp operator/keyring.cpp operator/operator.cpp operator/rebalance.cpp operator/root_key_steps.cpp operator/scheduler_config.cpp operator/upgrade_check.cpp operator/webhook.cpp
@@ -27,7 +27,7 @@ target_sources(core_api
     agent/events.hpp agent/inspection.hpp agent/metric_labels.hpp agent/metrics.hpp
     allocs/alloc_health.hpp allocs/content_type.hpp allocs/purged.hpp allocs/task_events.hpp
     history/history.hpp
-    jobs/equivalent_job.hpp jobs/gateway_entries.hpp jobs/job_advice.hpp jobs/job_gates.hpp jobs/job_holds.hpp jobs/job_redeploy.hpp jobs/job_intake.hpp jobs/job_source.hpp jobs/job_text.hpp jobs/last_known.hpp jobs/parsed_job.hpp jobs/payload.hpp jobs/scaling.hpp jobs/server_fields.hpp jobs/spec.hpp
+    jobs/equivalent_job.hpp jobs/gateway_entries.hpp jobs/job_advice.hpp jobs/job_gates.hpp jobs/job_holds.hpp jobs/job_redeploy.hpp jobs/job_intake.hpp jobs/job_source.hpp jobs/job_text.hpp jobs/last_known.hpp jobs/parsed_job.hpp jobs/payload.hpp jobs/scaling.hpp jobs/server_fields.hpp jobs/short_name_facts.hpp jobs/spec.hpp
     namespaces/authority.hpp namespaces/namespaces.hpp namespaces/other_regions.hpp
     nodes/node_address.hpp nodes/usage.hpp
     operator/archive_route.hpp operator/root_key_steps.hpp operator/webhook.hpp

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/base/base64.hpp"
 #include "core/base/check.hpp"
 #include "core/base/text.hpp"
 #include "core/describe/text.hpp"
@@ -53,7 +54,8 @@ std::string without_secrets(std::string text, const Receiver& receiver) {
   const UrlParts url = parts_of(receiver.url);
   std::vector<std::string_view> secrets = base::split(url.target, "/?&=#");
   std::ranges::copy(base::split(url.user, ":@"), std::back_inserter(secrets));
-  secrets.insert(secrets.end(), {receiver.url, url.target, receiver.token});
+  const std::string basic = base::to_base64(base::trimmed(url.user, "@"));
+  secrets.insert(secrets.end(), {receiver.url, url.target, receiver.token, basic});
   std::erase_if(secrets, [](std::string_view one) { return one.size() < min_secret_bytes; });
   std::ranges::stable_sort(secrets, std::greater(), &std::string_view::size);
   constexpr std::string_view mark = "<redacted>";

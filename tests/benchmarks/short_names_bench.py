@@ -74,7 +74,7 @@ class ShortNames(PrivateSite):
             delays.append(caller.result() - unlisted)
             wait_until(lambda: one.attempt("job", "scale", "-detach", "changing", "1")[0] == 0, "it is scaled back")
             time.sleep(4)
-        print(f"\nfrom the catalog to a caller of all 1,000: median {statistics.median(delays):.2f} s, at most {max(delays):.2f} s")
+        print(f"\nto a caller of all 1,000: median {statistics.median(delays):.2f} s, at most {max(delays):.2f} s")
 
 
 if __name__ == "__main__":

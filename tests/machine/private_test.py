@@ -17,8 +17,9 @@ ip -n out address add 203.0.113.2/24 dev eth0; ip -n out link set eth0 up; ip -n
 
 
 def web(name, port, network):
-    return Job(name, "docker", SERVE, group=f'restart {{ delay = "1s" }}\nnetwork {{\n mode = "bridge"\n port "p" {{\n static = {port}\n'
-               f' to = 8080\n host_network = "{network}"\n}}\n}}\nservice {{\n name = "{name}"\n provider = "nomad"\n port = "p"\n}}')
+    return Job(name, "docker", SERVE, group=f'restart {{ delay = "1s" }}\nnetwork {{\n mode = "bridge"\n'
+               f'port "p" {{\n static = {port}\n to = 8080\n host_network = "{network}"\n}}\n}}\n'
+               f'service {{\n name = "{name}"\n provider = "nomad"\n port = "p"\n}}')
 
 
 CALLERS = (Job("docker", "docker", CALL), Job("podman", "podman", CALL),
@@ -33,7 +34,8 @@ class PrivateTest(machine.TestCase):
         for name in (job.name for job in CALLERS):
             self.machine.await_status(name, "running")
             self.machine.run(f"rm -f {self.machine.folder(name)}/{name}/local/notes")
-            wait_until(lambda job=name: "hello" in self.machine.notes(job), lambda job=name: f"{job} is served: {self.machine.journal()}")
+            wait_until(lambda job=name: "hello" in self.machine.notes(job),
+                       lambda job=name: f"{job} is served: {self.machine.journal()}")
         self.machine.run(OUTSIDER)
 
         def fetch(port):

@@ -61,6 +61,10 @@ void advise_on_names(const state::State& state, const model::Job& job, std::vect
     }
 }
 
+bool is_on_default_network(const model::Port& port) {
+  return port.host_network.empty() || port.host_network == "default";
+}
+
 // Returns a public address at which the node would open a port on its default network, or "".
 std::string open_address(const model::Node& node, const model::NetworkResource& network) {
   for (const char* const name : {"unique.network.ip-address", model::open_bridge_attribute}) {
@@ -78,8 +82,7 @@ void advise_on_ports(const SampledNodes& nodes, const model::Job& job, std::vect
       std::string labels;
       for (const auto* const ports : {&network.reserved_ports, &network.dynamic_ports})
         for (const model::Port& port : *ports)
-          if (port.host_network.empty() || port.host_network == "default")
-            labels += fmt::format("{}\"{}\"", labels.empty() ? "" : ", ", port.label);
+          if (is_on_default_network(port)) labels += fmt::format("{}\"{}\"", labels.empty() ? "" : ", ", port.label);
       for (const state::Ref<model::Node>& node : nodes) {
         const std::string address = labels.empty() || has_private_services(node) ? "" : open_address(*node, network);
         if (address.empty()) continue;
@@ -90,6 +93,18 @@ void advise_on_ports(const SampledNodes& nodes, const model::Job& job, std::vect
         break;
       }
     }
+}
+
+// In Compose, "80:8000" publishes the port. Tasks need no static one to call each other.
+void advise_on_web_ports(const SampledNodes& nodes, const model::Job& job, std::vector<std::string>& out) {
+  if (std::ranges::none_of(nodes, has_private_services)) return;
+  for (const model::TaskGroup& group : job.task_groups)
+    for (const model::NetworkResource& network : group.networks)
+      for (const model::Port& port : network.reserved_ports)
+        if ((port.value == 80 || port.value == 443) && is_on_default_network(port))
+          out.push_back(fmt::format(
+              R"(Port {} of group "{}" is private to the cluster. For visitors, add host_network = "public")",
+              port.value, group.name));
 }
 
 // A single instance that stops before its successor starts loses requests with any delay.
@@ -105,8 +120,9 @@ void advise_on_releases(const state::State& state, const SampledNodes& nodes, co
   if (!job.is_service() || group == job.task_groups.end() || nodes.empty()) return;
   const bool has_short_names = std::ranges::all_of(nodes, has_private_services);
   if (has_short_names && state.job(job.namespace_, job.id) != nullptr) return;
-  out.push_back(fmt::format(R"(Group "{}" has no shutdown_delay, so {} may lose requests in a release. Try "10s")",
-                            group->name, has_short_names ? "a proxy with a template" : "its callers"));
+  out.push_back(
+      fmt::format(R"(Group "{}" has no shutdown_delay{} may lose requests in a release. Try "10s")", group->name,
+                  has_short_names ? ". Short names need none, but a proxy with a template" : ", so its callers"));
 }
 
 struct WritableMount {
@@ -174,7 +190,7 @@ void advise_on_storage(const SampledNodes& nodes, const model::Job& job, std::ve
         const bool is_of_node = is_engine_volume || source.starts_with('/');
         if (!is_of_node && !is_known_to_be_temporary(task, source))
           out.push_back(fmt::format(R"(Task "{}" mounts "{}", which is a directory of its allocation, so it starts )"
-                                    "empty after each update. {}",
+                                    "empty after each update. For a file, use a template. {}",
                                     task.name, source, remedy));
         else if (is_of_node && may_move && !is_part_of_host(source))
           out.push_back(
@@ -207,6 +223,7 @@ void advise_on_job(const state::State& state, const model::Job& job, std::vector
   std::array<std::vector<std::string>, 4> kinds;
   advise_on_storage(nodes, job, kinds[0]);
   advise_on_ports(nodes, job, kinds[1]);
+  advise_on_web_ports(nodes, job, kinds[1]);
   advise_on_names(state, job, kinds[2]);
   advise_on_releases(state, nodes, job, kinds[3]);
   for (std::vector<std::string>& kind : kinds) {

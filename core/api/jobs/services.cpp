@@ -15,6 +15,7 @@
 #include <boost/json/object.hpp>
 
 #include "core/api/jobs/last_known.hpp"
+#include "core/api/jobs/short_name_facts.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
 #include "core/describe/hash.hpp"
@@ -52,29 +53,13 @@ using MakeAnswer = base::FunctionRef<Answer(const CatalogEntries&)>;
 
 // DNS asks for this together with `serving`.
 bool wants_last_known(const Call& call) { return call.query.flag("last_known"); }
-
-// The ports on which callers of the short name reach the instance: the task's own, and a static one of the host. A
-// dynamic port without `to` has none, and is reached on any.
-json::array usual_ports(const model::Allocation& alloc, const model::ServiceInstance& instance) {
-  const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
-  for (const model::AllocatedPort& port : alloc.allocated_resources.shared.ports) {
-    if (group == nullptr || port.value != instance.port || port.host_ip != instance.address) continue;
-    json::array out;
-    if (port.to > 0) out.emplace_back(port.to);
-    for (const model::NetworkResource& network : group->networks)
-      if (port.to != port.value && std::ranges::count(network.reserved_ports, port.label, &model::Port::label) > 0)
-        out.emplace_back(port.value);
-    return out;
-  }
-  json::array out;
-  out.emplace_back(instance.port);
-  return out;
-}
+// A client with `private_services` adds this.
+bool wants_short_name(const Call& call) { return call.query.flag("short_name"); }
 
 json::value registration(const Call& call, const CatalogEntry& entry) {
   const auto node = call.state().node(entry.alloc->node_id);
   json::value out = service_json(*entry.alloc, *entry.instance, node == nullptr ? "" : node->datacenter);
-  if (wants_last_known(call)) out.as_object()["UsualPorts"] = usual_ports(*entry.alloc, *entry.instance);
+  if (wants_short_name(call)) add_short_name_facts(*entry.alloc, *entry.instance, out.as_object());
   // It may be listed for one of its tags alone, and then DNS leaves it out of other answers.
   if (entry.fallback != Fallback::none && wants_last_known(call))
     out.as_object()["Fallback"] = static_cast<int>(entry.fallback);
@@ -151,7 +136,7 @@ Outcome read_services(const Call& call, state::Touched listed, state::Touched se
     return !*only_serving || alloc->services.empty() || spend_on_row(call.budget);
   });
   const auto answer = [&] {
-    drop_needless_fallbacks(found, wants_last_known(call));
+    drop_needless_fallbacks(found, wants_short_name(call));
     return make(found);
   };
   if (!*only_serving) return read(call, index, {std::move(listed)}, answer);
@@ -239,6 +224,8 @@ Outcome service_read(Call& call) {
   };
   const auto make = [&](const CatalogEntries& entries) {
     if (choice) return json_answer(call, chosen(call, entries, *choice));
+    if (entries.empty() && wants_short_name(call))
+      return json_answer(call, without_serving_instance(call.state(), namespace_, call.id));
     return page_of_instances(call, entries, *page);
   };
   return read_services(call, watch::service(namespace_, call.id), watch::serving(namespace_, call.id), all, make,

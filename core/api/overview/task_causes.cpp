@@ -10,6 +10,7 @@
 
 #include "core/api/allocs/task_events.hpp"
 #include "core/api/overview/causes.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/model/event_details.hpp"
 
 namespace core::api {
@@ -156,6 +157,10 @@ TaskCause start_failure(const TaskView& task, const model::TaskEvent& event) {
     const auto* const config = task.spec->config.if_object();
     const auto* const image = config != nullptr ? config->if_contains("image") : nullptr;
     if (image != nullptr && image->is_string()) facts.image = image->get_string();
+    const std::string command = describe::LooseJson(task.spec->config, "command").text();
+    // Not our words: the error of the engine or the kernel, which quotes the file's name.
+    if (command.contains(' ') && event.display_message.contains(command))
+      facts.advice = "The whole command is taken as a file's name. Put the program in command, and the rest in args.";
   }
   // The same image can fail for different reasons, so the errors must be equal too.
   facts.shared_key =

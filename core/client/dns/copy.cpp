@@ -55,6 +55,8 @@ std::vector<DnsInstance> decode_dns_instances(const boost::json::array& rows) {
     for (const boost::json::value& tag : copied_items(describe::LooseJson(row, "Tags").value()))
       instance.tags.push_back(dns_lower(copied_text(tag)));
     instance.job = copied_text(describe::LooseJson(row, "JobID").value());
+    if (const boost::json::value& via = describe::LooseJson(row, "Via").value(); via.is_string())
+      instance.via = Address::parse(via.get_string()).value_or(Address{});
     // Servers before 0.6.0 do not tell them, and a copy omits what is plain.
     const boost::json::value& usual = describe::LooseJson(row, "UsualPorts").value();
     if (!usual.is_array()) instance.usual_ports.push_back(instance.address.port);
@@ -83,6 +85,7 @@ std::string encode_dns_services(const std::vector<DnsService>& services) {
       instances.push_back(boost::json::object{{"Address", one.host},
                                               {"Port", one.address.port},
                                               {"Tags", boost::json::array(one.tags.begin(), one.tags.end())}});
+      if (one.via) instances.back().get_object()["Via"] = one.via->is_set() ? one.via->text() : "";
       if (!one.job.empty()) instances.back().get_object()["JobID"] = one.job;
       if (one.usual_ports != std::vector{one.address.port})
         instances.back().get_object()["UsualPorts"] =

@@ -2,7 +2,7 @@
 //
 //   [{"Namespace": "default", "ServiceName": "db", "Instances": [{"Address": "10.0.0.5", "Port": 5432, "Tags": []}]}]
 //
-// An instance may also have "JobID", "UsualPorts" and "Fallback".
+// An instance may also have "JobID", "UsualPorts", "Via" and "Fallback".
 // Agents of other releases read it too. In a list of changes, a service without instances is removed.
 //
 // A row without a name says whether the copy has every service of its namespace, which may be "*":

@@ -36,6 +36,7 @@ void DnsReads::get(Turn& turn, const std::string& path, const std::string& names
   request.method = "GET";
   request.target = fmt::format("{}?namespace={}&serving=true&last_known=true&index={}&wait={}s", path,
                                base::url_escaped(namespace_), index, wait / 1s);
+  if (has_private_services_) request.target += "&short_name=true";
   if (!token_.empty()) request.headers["x-nomad-token"] = token_;
   const std::uint64_t id = ++last_read_;
   const parts::Ticket ticket =
@@ -82,7 +83,7 @@ void DnsReads::on(Turn& turn, const HeartbeatAnswered&) {
 }
 
 void DnsReads::on(Turn& turn, const AllocChanged& changed) {
-  if (!is_needed_ || !settings_.acl_enabled) return;
+  if (!(settings_.enabled || has_private_services_) || !settings_.acl_enabled) return;
   const AllocRunner* const signer = allocations_.find(signer_);
   const AllocRunner* const runner = allocations_.find(changed.alloc_id);
   const bool needs_another = signer == nullptr || !signer->is_running();

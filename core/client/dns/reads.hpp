@@ -21,7 +21,7 @@ class DnsReads {
  public:
   DnsReads(const Config& config, Calls& calls, const ServerLink& link, const Allocations& allocations)
       : settings_(config.dns),
-        is_needed_(config.dns.enabled || config.private_services.enabled),
+        has_private_services_(config.private_services.enabled),
         link_(link),
         allocations_(allocations),
         calls_(calls),
@@ -60,7 +60,7 @@ class DnsReads {
   std::optional<Result> result_of(Turn& turn, const wire::rpc::Body& body);
 
   const DnsSettings& settings_;
-  const bool is_needed_;
+  const bool has_private_services_;
   const ServerLink& link_;
   const Allocations& allocations_;
   Calls::Owner calls_;

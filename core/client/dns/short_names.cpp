@@ -42,8 +42,9 @@ std::uint32_t stable_hash(std::string_view text) {
 // A neighbour on the same bridge is called at its own address. By way of the host's port, a container would not
 // reach itself, and a host firewall would keep it from the others.
 Address target_of(const DnsInstance& instance, const world::ServiceCaller& caller, const world::Shortcuts& shortcuts) {
-  const auto found = shortcuts.find(instance.address.text());
-  return found != shortcuts.end() && found->second.bridge == caller.bridge ? found->second.to : instance.address;
+  const Address to = instance.via.value_or(instance.address);
+  const auto found = shortcuts.find(to.text());
+  return found != shortcuts.end() && found->second.bridge == caller.bridge ? found->second.to : to;
 }
 
 std::string translation(std::uint16_t port, const std::set<Address>& targets) {
@@ -75,14 +76,17 @@ std::vector<const DnsInstance*> instances_for(const world::ServiceCaller& caller
   if (is_own_service(caller, name) ||
       (name.first == dns_lower(caller.namespace_) && std::ranges::any_of(all, is_of_job)))
     std::erase_if(all, std::not_fn(is_of_job));
-  std::erase_if(all, [](const DnsInstance* one) { return one->address.ip.size() != 4 || one->address.port == 0; });
+  std::erase_if(all, [](const DnsInstance* one) {
+    return one->via.value_or(one->address).ip.size() != 4 || one->address.port == 0;
+  });
   keep_best_instances(all);
   return all;
 }
 
 std::vector<const DnsInstance*> direct_instances(std::vector<const DnsInstance*> instances) {
-  std::erase_if(instances,
-                [](const DnsInstance* one) { return std::ranges::count(one->usual_ports, one->address.port) == 0; });
+  std::erase_if(instances, [](const DnsInstance* one) {
+    return one->via || std::ranges::count(one->usual_ports, one->address.port) == 0;
+  });
   return instances;
 }
 

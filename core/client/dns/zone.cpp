@@ -80,6 +80,7 @@ bool is_plain_dns_label(std::string_view label) {
 }
 
 void keep_best_instances(std::vector<const DnsInstance*>& instances) {
+  std::erase_if(instances, [](const DnsInstance* one) { return one->fallback == DnsInstance::not_serving; });
   if (instances.empty()) return;
   const std::uint8_t best = std::ranges::min(instances, {}, &DnsInstance::fallback)->fallback;
   std::erase_if(instances, [&](const DnsInstance* one) { return one->fallback != best; });

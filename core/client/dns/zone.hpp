@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -24,8 +25,10 @@ struct DnsInstance {
   /// An answer has only the instances with the lowest value: 0 serves, 1 is in doubt, and 2 is the last known one.
   std::uint8_t fallback = 0;
   static constexpr std::uint8_t last_known = 2;
+  static constexpr std::uint8_t not_serving = 3;  // no instance: it only shows that the service is registered
   std::string job{};
   std::vector<std::uint16_t> usual_ports{};  // on which callers of its short name reach it; empty for any
+  std::optional<Address> via{};              // where they go instead of `address`; without an IP address if nowhere
   friend bool operator==(const DnsInstance&, const DnsInstance&) = default;
 };
 

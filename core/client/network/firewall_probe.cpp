@@ -6,6 +6,7 @@
 #include "core/client/dns/zone.hpp"
 #include "core/client/network/names.hpp"
 #include "core/client/network/nft.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/model/machine_warnings.hpp"
 
 namespace core::client {
@@ -32,7 +33,11 @@ std::map<FirewallProbe::Path, std::string> FirewallProbe::paths_in_use() const {
     const model::TaskGroup& group = runner->tasks().place_of_group().group;
     if (own_network(group) != nullptr || !has_any_service(group)) continue;
     for (const auto& [name, task] : runner->tasks().all())
-      (task.abilities().files == drivers::Files::image ? has_container : has_process) = true;
+      if (task.abilities().files != drivers::Files::image ||
+          describe::LooseJson(task.spec().config, "network_mode").text() == "host")
+        has_process = true;
+      else
+        has_container = true;
   }
   std::map<Path, std::string> out;
   for (const auto& [mark, owner] : askers_.owners()) {

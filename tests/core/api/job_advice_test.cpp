@@ -80,6 +80,8 @@ TEST_F(JobAdvice, NamesWhereAPortIsOpen) {
   add_node({{"unique.network.ip-address", "203.0.113.5"}, {model::private_services_attribute, "true"}});
   add_node({{"unique.network.ip-address", "10.0.0.6"}, {model::open_bridge_attribute, "203.0.113.6"}});
   EXPECT_EQ(with_port("host"), "");
+  EXPECT_THAT(warnings(R"("Networks": [{"ReservedPorts": [{"Label": "http", "Value": 80}]}],)"),
+              HasSubstr("is private"));
   EXPECT_THAT(with_port("bridge"), HasSubstr(R"(opens "db" to the public network, as at 203.0.113.6)"));
   add_node({{"unique.network.ip-address", "203.0.113.7"}});
   EXPECT_THAT(with_port("host"), HasSubstr("203.0.113.7"));

@@ -244,20 +244,6 @@ std::map<std::string_view, std::function<void(Troubles&)>> troubles() {
          alloc.task_states["t"].timed_out = true;
          t.apply(state::UpdateAllocsFromClient{{alloc}, {}, t.now.wall});
        }},
-      {"run-failed",
-       [](Troubles& t) {
-         t.apply(state::SetClusterMetadata{"cluster", t.now.wall, true});
-         t.add_job(R"("Type": "batch",)", R"("ReschedulePolicy": {"Attempts": 0, "Unlimited": false},)");
-         model::Job job = *t.view.held.job("default", "app");
-         job.id = "nightly";
-         job.periodic = {.enabled = true, .spec = "0 2 * * *", .spec_type = "cron"};
-         t.apply(state::RegisterJob{job, {}, {}, t.now.wall});
-         job.parent_id = std::exchange(job.id, "nightly/periodic-1");
-         job.periodic.reset();
-         t.apply(state::LaunchJob{"default", "nightly", t.now.wall, job, {}, t.now.wall});
-         t.report(t.place(job.id), dead, {"Started", "Terminated"});
-         t.apply(state::DeregisterJob{"default", job.id, true, {}, t.now.wall});
-       }},
       {"line-stalled",
        [](Troubles& t) {
          t.add_job(R"("Type": "batch", "ParameterizedJob": {"MaxConcurrent": 1},)");
@@ -300,11 +286,16 @@ std::map<std::string_view, std::function<void(Troubles&)>> troubles() {
 
 // The kinds whose situations other tests build.
 const std::map<std::string_view, std::string> tested_in{
-    {"unplaced", "tests/e2e/scheduling/lines_test.py"},      {"check-failing", "tests/e2e/networking/serving_test.py"},
-    {"drain-blocked", "tests/e2e/diagnosis/waits_test.py"},  {"reverted", "tests/e2e/diagnosis/problems_test.py"},
-    {"run-cut-off", "tests/e2e/scheduling/lines_test.py"},   {"run-overdue", "tests/e2e/scheduling/lines_test.py"},
-    {"agent-stopped", "tests/core/agent/presence_test.cpp"}, {"member-without-node", "tests/core/api/members_test.cpp"},
+    {"unplaced", "tests/e2e/scheduling/lines_test.py"},
+    {"check-failing", "tests/e2e/networking/serving_test.py"},
+    {"drain-blocked", "tests/e2e/diagnosis/waits_test.py"},
+    {"reverted", "tests/e2e/diagnosis/problems_test.py"},
+    {"run-cut-off", "tests/e2e/scheduling/lines_test.py"},
+    {"run-overdue", "tests/e2e/scheduling/lines_test.py"},
+    {"agent-stopped", "tests/core/agent/presence_test.cpp"},
+    {"member-without-node", "tests/core/api/members_test.cpp"},
     {"server-not-peer", "tests/core/api/members_test.cpp"},
+    {"run-failed", "tests/e2e/diagnosis/tested_causes_test.py"},
 };
 
 TEST(ProblemKinds, EachKindIsFound) {

@@ -112,6 +112,7 @@ TEST(WebhookExchange, AFailureShowsNoSecret) {
             "status 404: Cannot POST /hooks/<redacted>");
   EXPECT_EQ(text({.status = 401, .body = "s3cr3t-token\ns3cr3t-key password"}),
             "status 401: <redacted> <redacted> <redacted>");
+  EXPECT_EQ(text({.status = 401, .body = "Basic YWRhOnBhc3N3b3Jk"}), "status 401: Basic <redacted>");
   EXPECT_EQ(text({.status = 301, .headers = {{"location", "https://ada:new@new.test/other-secret"}}}),
             "status 301, a redirect to https://new.test");
   EXPECT_EQ(text({.status = 302, .headers = {{"location", "/login"}}}), "status 302, a redirect to another path");

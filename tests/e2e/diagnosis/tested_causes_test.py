@@ -45,7 +45,8 @@ class TestedCausesTest(support.TestCase):
         self.assertEqual(health(agent, "unlisted")["Label"], "degraded")
 
     def test_a_service_that_a_failing_task_cannot_reach(self) -> None:
-        agent = self.dev_agent(f'client {{\n dns {{\n enabled = true\n address = "127.0.0.1"\n port = {support.free_port()}\n}}\n}}')
+        dns = f'enabled = true\n address = "127.0.0.1"\n port = {support.free_port()}'
+        agent = self.dev_agent(f"client {{\n dns {{\n {dns}\n}}\n}}")
         fixed = support.free_port()
         for name, port in (("db", ""), ("cache", f"static = {fixed}")):
             self.run_job(agent, name, group=f'network {{\n port "p" {{ {port} }}\n}}\n'
@@ -61,6 +62,11 @@ class TestedCausesTest(support.TestCase):
         for name, _, words in cases:
             told(agent, name, words)
         self.assertNotIn(" It ", told(agent, "innocent", "exited with code 1")["Cause"])
+
+    def test_a_command_with_its_arguments_in_one_string(self) -> None:
+        agent = self.dev_agent()
+        self.run_job(agent, "web", support.job("web").replace('"/bin/sh"', '"/bin/sh -e"'))
+        self.assertIn("the rest in args", told(agent, "web", "cannot start")["Advice"])
 
     def test_a_node_without_a_dns_server_and_a_volume_that_the_servers_have_lost(self) -> None:
         agent = self.combined_agent("one", "server {\n enabled = true\n bootstrap_expect = 1\n}\nclient { enabled = true }")
@@ -137,6 +143,7 @@ class TestedCausesTest(support.TestCase):
         self.assertEqual(told(agent, "hung", "skipped every launch")["Kind"], "run-overdue")
         wait_until(lambda: health(agent, "backup")["LastRunResult"] == "failed", "the run has failed")
         self.assertEqual(agent.nomad("job", "stop", "-detach", "-purge", health(agent, "backup")["LastRunID"])[0], 0)
+        self.assertEqual(told(agent, "backup", "has been deleted")["Kind"], "run-failed")
         self.assertIn("7", told(agent, "backup", "has been deleted")["Cause"].split(". The run")[0])
         self.run_job(agent, "backup", script="true", kind="batch", more=NIGHTLY)
         agent.request("PUT", "/v1/job/backup/periodic/force")

@@ -46,6 +46,12 @@ class PrivateServicesTest(PrivateSite):
         self.assertEqual(shop.run("result = sorted(socket.gethostbyname_ex('db.service.nomad')[2])"), [one.ip, two.ip])
         for port in (8000, 8080):
             self.assertRegex(other.ask("cache.virtual.default.nomad", port), "^cache ")
+        inner = service("inner", more=pinned(two)).replace('provider = "nomad"', 'provider = "nomad"\naddress_mode = "alloc"')
+        self.deploy("inner", inner)
+        self.assertRegex(other.ask("inner"), "^inner ", "its registered address means nothing on this machine")
+        self.submit("deaf", service("deaf", port="to = 8001"))
+        wait_until(lambda: other.ask("deaf", 8001) == "ConnectionRefusedError", "a registered service has its name")
+        self.assertEqual(other.ask("deaf.service.nomad"), "gaierror")
         self.assertRegex(self.caller(two, "plain", mode="host").ask("cache", 8080), "^cache ")
 
         shop.run("kept = socket.gethostbyname('db'); line = socket.create_connection((kept, 8000)); result = len(line.recv(100))")
