@@ -35,7 +35,7 @@ std::string chat_text(const Message& message, std::string (*escaped)(char) = une
   return out;
 }
 
-Rendered with_text(const char* member, const std::string& text, json::object others = {}) {
+Rendered with_text(const char* member, const std::string& text, const json::object& others = {}) {
   json::object body{{member, text}};
   for (const auto& [name, value] : others) body[name] = value;
   return {json::serialize(body), text.size()};

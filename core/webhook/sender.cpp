@@ -118,7 +118,7 @@ std::optional<std::string> Sender::answered(Now now, const world::HttpAnswered& 
     return std::nullopt;
   }
   ++link_.failures;
-  const std::string error = failure_text(answer, link_.receiver);
+  std::string error = failure_text(answer, link_.receiver);
   // The warning is spread by gossip, so it does not follow each request ID in an error page.
   const std::pair kind(answer.status, answer.code);
   if (std::exchange(link_.error_kind, kind) != kind || warning().empty()) link_.error = error;

@@ -171,7 +171,7 @@ int shorten_chain(SSL* ssl, void* /*argument*/) {
   const bool is_role = (name.starts_with("server.") || name.starts_with("client.")) && name.ends_with(".nomad");
   const int max_cross_certificates = is_role || sk_X509_NAME_num(::SSL_get0_peer_CA_list(ssl)) > 0 ? 9 : 1;
   STACK_OF(X509)* chain = nullptr;  // this connection's copy
-  SSL_get0_chain_certs(ssl, &chain);
+  SSL_get0_chain_certs(ssl, static_cast<void*>(&chain));
   while (sk_X509_num(chain) > max_cross_certificates) ::X509_free(sk_X509_pop(chain));
   return 1;
 }

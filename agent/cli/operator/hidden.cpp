@@ -9,7 +9,7 @@ namespace {
 
 std::string hidden_objects(const Json& hidden) {
   const std::string type = text(hidden, "Type");
-  const std::string objects = type == "acl" ? "ACL changes" : type == "dispatch" ? "dispatches" : type + "s";
+  std::string objects = type == "acl" ? "ACL changes" : type == "dispatch" ? "dispatches" : type + "s";
   if (truth(hidden, "All")) return objects;
   return objects + (type == "variable" ? " on other paths" : " in other namespaces");
 }
@@ -17,7 +17,7 @@ std::string hidden_objects(const Json& hidden) {
 }  // namespace
 
 std::string closed_namespace(const Call& call, const Json& response) {
-  const std::string asked = call.asked_namespace();
+  const std::string& asked = call.asked_namespace();
   if (asked.empty() || asked == "*") return "";
   for (const Json& hidden : items(response, "Hidden"))
     if (text(hidden, "Type") == "job" && truth(hidden, "All"))

@@ -23,7 +23,7 @@ boost::json::value read_overview(const Cluster& cluster, NodeId leader) {
 }
 
 // A peer that gossip does not know is named by its address.
-std::string machine_called(const Cluster& cluster, std::string name) {
+std::string machine_called(const Cluster& cluster, const std::string& name) {
   const auto address = core::Address::parse(name);
   const auto node = address ? cluster.world().node_at(*address) : std::nullopt;
   return node ? cluster.name(*node) : name;

@@ -46,7 +46,7 @@ class WebhookSender : public testing::Test {
     }
   }
 
-  void refuse_if(std::function<bool(const std::string&)> is_wrong, std::uint16_t status = 400) {
+  void refuse_if(const std::function<bool(const std::string&)>& is_wrong, std::uint16_t status = 400) {
     receive = [=](const std::string& body) {
       return world::HttpAnswered{.status = is_wrong(body) ? status : std::uint16_t{200}, .body = "reason"};
     };
