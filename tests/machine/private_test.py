@@ -11,7 +11,8 @@ from managed_test import ManagedMachine
 SERVE = "trap exit TERM; cd $NOMAD_TASK_DIR; echo hello >index.html; busybox httpd -f -p 8080 & wait"
 CALL = "trap exit TERM; while sleep 2; do busybox wget -q -O - http://web:8080/ >>$NOMAD_TASK_DIR/notes; done"
 # A host on a public network, which can send to the machine's own address.
-OUTSIDER = """ip netns add out; ip link add out type veth peer name eth0 netns out
+OUTSIDER = """ip() { /usr/bin/ip "$@"; }  # not the one of BusyBox
+ip netns add out; ip link add out type veth peer name eth0 netns out
 ip address add 203.0.113.1/24 dev out; ip link set out up
 ip -n out address add 203.0.113.2/24 dev eth0; ip -n out link set eth0 up; ip -n out route add default via 203.0.113.1"""
 
@@ -39,7 +40,7 @@ class PrivateTest(machine.TestCase):
         self.machine.run(OUTSIDER)
 
         def fetch(port):
-            return self.machine.attempt(f"ip netns exec out curl -s -m 10 http://10.0.2.15:{port}/")[1]
+            return self.machine.attempt(f"/usr/bin/ip netns exec out curl -s -m 10 http://10.0.2.15:{port}/")[1]
         wait_until(lambda: fetch(8001) == "hello", "the published port answers")
         self.assertEqual(fetch(8000), "")
 
