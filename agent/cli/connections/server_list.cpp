@@ -150,7 +150,8 @@ void ServerList::learn(const Streams& io, const std::string& from, const Json& c
       servers.push_back(std::move(one));
   const auto is_source = [&](const std::string& one) { return one == core::base::trimmed(from, "/"); };
   const bool is_direct = servers_ || !loopback_.empty() || std::ranges::any_of(servers, is_source);
-  if (is_direct && servers.empty()) return;
+  // A managed cluster that has just started may not list its servers yet, which says nothing of this address.
+  if (servers.empty() && (is_direct || has(cluster, "Authorities"))) return;
   if (!is_direct) servers.clear();
   if (const auto source = std::ranges::find_if(servers, is_source); source != servers.end())
     std::rotate(servers.begin(), source, source + 1);

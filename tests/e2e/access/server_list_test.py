@@ -57,7 +57,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if self.server.mood == "dying" and request != PROBE:
             self.server.mood = "dead"
             return
-        listed = {"Servers": [{"HTTPAddress": one.address} for one in self.server.cluster]}
+        listed = {"Authorities": [], "Servers": [{"HTTPAddress": one.address} for one in self.server.cluster]}
         body = json.dumps(listed if request == PROBE else []).encode()
         self.send_response(200)
         self.send_header("X-Nomad-KnownLeader", "false" if self.server.mood == "leaderless" else "true")
@@ -100,6 +100,14 @@ class ServerList(support.TestCase):
         self.connect(self.one)
         self.type("job", "status")
         self.one.requests.clear()
+
+    def test_a_cluster_that_lists_no_server_yet_is_asked_again(self) -> None:
+        self.cluster.clear()
+        self.learn()
+        self.cluster += [self.one, self.two, self.three]
+        self.type("job", "status")
+        self.one.mood = "dead"
+        self.type("job", "status")
 
     def test_only_the_first_command_waits_for_a_frozen_server(self) -> None:
         self.learn()
