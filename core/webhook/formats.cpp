@@ -52,7 +52,7 @@ Rendered as_json(const Message& message) {
 Rendered as_slack(const Message& message) {
   json::object options;
   options["mrkdwn"] = false;
-  return with_text("text", chat_text(message, escaped_for_slack), std::move(options));
+  return with_text("text", chat_text(message, escaped_for_slack), options);
 }
 
 Rendered as_discord(const Message& message) {
@@ -60,7 +60,7 @@ Rendered as_discord(const Message& message) {
   json::object options;
   options["allowed_mentions"].emplace_object()["parse"].emplace_array();
   options["flags"] = suppress_embeds;
-  return with_text("content", chat_text(message, escaped_for_discord), std::move(options));
+  return with_text("content", chat_text(message, escaped_for_discord), options);
 }
 
 Rendered as_google_chat(const Message& message) { return with_text("text", chat_text(message)); }

@@ -79,7 +79,8 @@ std::optional<core::world::AnswerDns> DnsSockets::standby_answer(const core::wor
   core::Rng rng(query.query.value);
   auto decision = left_.at(query.alloc_id).standby->decide(query, rng);
   if (const auto* const rules = std::get_if<core::client::DnsStandby::WriteRules>(&decision))
-    return filter_.run(rules->program).exit_code == 0 ? rules->after_success : rules->after_failure;
+    return filter_ != nullptr && filter_->run(rules->program).exit_code == 0 ? rules->after_success
+                                                                             : rules->after_failure;
   auto* const answer = std::get_if<core::world::AnswerDns>(&decision);
   return answer != nullptr ? std::optional(std::move(*answer)) : std::nullopt;
 }

@@ -22,7 +22,9 @@ class DnsSockets {
  public:
   using Answered = std::function<void(const core::world::AnswerDns&)>;
 
-  DnsSockets(AgentLink& link, PacketFilter& filter) : link_(link), filter_(filter) {}
+  /// Without `filter`, the standby can write no rules.
+  explicit DnsSockets(AgentLink& link) : link_(link) {}
+  DnsSockets(AgentLink& link, PacketFilter& filter) : link_(link), filter_(&filter) {}
 
   void on(const core::world::ListenDns& listen);
   void on(const core::world::CloseDns& close) { listeners_.erase(close.alloc_id); }
@@ -60,7 +62,7 @@ class DnsSockets {
   };
 
   AgentLink& link_;
-  PacketFilter& filter_;
+  PacketFilter* filter_ = nullptr;
   std::map<std::string, core::Address> listeners_;
   core::world::SetDnsFallback fallback_;
   std::shared_ptr<core::client::DnsStandby> standby_;  // of the running agent

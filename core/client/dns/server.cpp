@@ -32,7 +32,8 @@ void DnsServer::serve(Turn& turn, const world::DnsQueried& query, Instant since)
   DnsName name =
       queried_dns_name(query, settings_, asker.alloc != nullptr ? asker.alloc->namespace_ : "", owner.caller);
   using Rules = ServiceRoutes::State;
-  Rules rules = name.is_short ? routes_.state(owner.caller.network, short_name_of(name)) : Rules::absent;
+  const bool is_routed = name.is_short && routes_ != nullptr && !owner.caller.network.empty();
+  Rules rules = is_routed ? routes_->state(owner.caller.network, short_name_of(name)) : Rules::absent;
   KnownDnsInstances instances;
   if (needs_instances(name, rights) && askers_.has_started() && rules != Rules::written) {
     DnsCatalog::Found found = catalog_.find(turn.now.instant, name.namespace_, name.service);
@@ -41,7 +42,7 @@ void DnsServer::serve(Turn& turn, const world::DnsQueried& query, Instant since)
     if (found.is_known && found.is_stale && !instances->empty()) ++stale_answers_;
   }
   const bool is_service = name.is_short && (rules != Rules::absent || names_a_service(owner.caller, name, instances));
-  if (is_service && !owner.caller.network.empty()) rules = routes_.want(owner.caller.network, short_name_of(name));
+  if (is_service && is_routed) rules = routes_->want(owner.caller.network, short_name_of(name));
   if (rules == Rules::pending && hold(since + dns_rules_delay, max_held_dns_queries)) return;
   if (name.is_bare && !is_service) name = {};
   if (is_forwarded(name, rights)) return forwarder_.forward(turn, query, owner);

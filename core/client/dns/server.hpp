@@ -18,9 +18,12 @@ namespace core::client {
 
 class DnsServer {
  public:
+  /// Without `routes`, no caller gets the rules of a short name.
+  DnsServer(const Config& config, const DnsAskers& askers, DnsCatalog& catalog, DnsForwarder& forwarder)
+      : settings_(config.dns), askers_(askers), catalog_(catalog), forwarder_(forwarder) {}
   DnsServer(const Config& config, const DnsAskers& askers, DnsCatalog& catalog, ServiceRoutes& routes,
             DnsForwarder& forwarder)
-      : settings_(config.dns), askers_(askers), catalog_(catalog), routes_(routes), forwarder_(forwarder) {}
+      : settings_(config.dns), askers_(askers), catalog_(catalog), routes_(&routes), forwarder_(forwarder) {}
 
   DnsCounts counts() const;
 
@@ -37,13 +40,15 @@ class DnsServer {
     world::DnsQueried query;
     Instant since;
   };
-  std::uint64_t version() const { return askers_.version() + catalog_.version() + routes_.version(); }
+  std::uint64_t version() const {
+    return askers_.version() + catalog_.version() + (routes_ != nullptr ? routes_->version() : 0);
+  }
   void serve(Turn& turn, const world::DnsQueried& query, Instant since);
 
   const DnsSettings& settings_;
   const DnsAskers& askers_;
   DnsCatalog& catalog_;
-  ServiceRoutes& routes_;
+  ServiceRoutes* routes_ = nullptr;
   DnsForwarder& forwarder_;
   std::vector<Held> held_;
   Instant release_at_ = Instant::never();
