@@ -74,6 +74,7 @@ class ManagedNetworksTest(RentedCase):
         one = self.first
         self.succeeds(one.set_up("init"))
         older = one.settings.read_text().replace('listen_on = "advertised"', 'bind_addr = "0.0.0.0"')
+        older = older.replace("private_services {\n    enabled = true", "private_services {")
         one.settings.write_text(older)
         self.ready(one.start())
         one.serve("web")
