@@ -35,7 +35,7 @@ export function rootCauseEntry(cause, position, namespace) {
   const allUrl = url('/', { namespace, cause: ID });
   const byName = [...Nodes].sort((a, b) => a.Name.localeCompare(b.Name, 'en', { numeric: true }));
   const links = [
-    ...NodeCount === 0 ? remedies(Problems[0]) : [],
+    ...NodeCount === 0 && Problems.length > 0 ? remedies(Problems[0]) : [],
     JobCount > 1 && link('List these jobs', url('/jobs', { namespace, cause: ID })),
     NodeCount > 1 && link('Topology', url('/topology', { pool: cause.NodePool })),
   ];
