@@ -128,7 +128,8 @@ if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
   nomad_targets_of(targets agent core/acl core/adoption core/api core/artifact core/cloud core/consul core/cron core/drivers core/hcl
     core/jobspec core/migration core/plugins core/template core/vault io-real/engine io-real/fetch io-real/host io-real/loop
     io-real/net/http io-real/outgoing)
-  list(APPEND targets simulator_api simulator_generated simulator_page simulator_scenario simulator_shards simulator_try)
+  list(APPEND targets simulator_api simulator_generated simulator_debug simulator_page simulator_scenario simulator_serve simulator_shards
+    simulator_try)
   # Since GCC 13, -O2 turns these options on, and a unit without them cannot use the precompiled header.
   if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_SYSTEM_PROCESSOR}" STREQUAL "GNU x86_64" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
     set(like_the_header -munroll-only-small-loops -mvzeroupper)

@@ -59,7 +59,7 @@ ALLOWED = {
 
 # The simulator's folders -> the folders and single headers of the simulator that they may include. Subfolders need rows.
 SIMULATOR = {
-    "": "scenario tools/commands",
+    "": "scenario tools/commands tools/serve/web_ui.hpp",
     # The language validates names against these three tables, which include nothing else of the simulator.
     "scenario": "drive/api/features.hpp drive/generated/mix.hpp rules/coverage/coverage.hpp scenario/needs",
     "scenario/needs": "",
@@ -103,6 +103,7 @@ SIMULATOR = {
     "mutants": "run search worlds/gossip",
     "search/shards": "mutants scenario search",
     "tools/debug": "report rules run scenario search worlds/cluster",
+    "tools/serve": "report run tools/commands tools/debug",
     "tools/load": "",
     "tools/records": "report rules rules/raft",
     "tools/commands": "mutants options.hpp report rules rules/coverage run scenario search search/explore search/shards "
@@ -120,6 +121,9 @@ FOR_RULES = ["core/crypto", "core/describe", "core/gossip/gossip.hpp", "core/key
 # `nomad-dns` is a second shell, around a state machine of its own.
 ALLOWED |= {"io-real/dns": [*ALLOWED["io-real"], "core/client/dns/standby.hpp"],
             "io-sim/host": [*ALLOWED["io-sim"], "core/client/dns/standby.hpp"]}
+# `nomad-sim serve` uses the daemon's HTTP server and web UI.
+ALLOWED |= {"simulator/tools/serve": [*FOR_THE_SIMULATOR, "io-real/net/http"],
+            "simulator/main.cpp": ["agent/daemon/web_ui.hpp"]}
 # CheckResult is what the API shows of a check.
 ALLOWED |= {"simulator/rules/tasks": [*FOR_RULES, "core/client/services/check.hpp"]}
 # SILENCE sends its request through the API's front door, and unpacks task events.

@@ -40,7 +40,7 @@ target_link_libraries(simulator_explore PUBLIC simulator_property core_raft PRIV
 simulator_library(simulator_load tools/load)
 target_link_libraries(simulator_load PUBLIC core_agent io_sim PRIVATE agent_config Boost::json)
 
-# These three and `simulator` link to each other, because its table of commands calls them.
+# These and `simulator` link to each other, because its table of commands calls them.
 simulator_library(simulator_shards search/shards)
 target_link_libraries(simulator_shards PUBLIC agent_cli simulator)
 simulator_library(simulator_rehearse tools/rehearse)
@@ -49,10 +49,15 @@ target_link_libraries(simulator_rehearse PUBLIC agent_cli simulator
 simulator_library(simulator_try tools/try)
 target_link_libraries(simulator_try PUBLIC agent_cli simulator PRIVATE core_drivers core_jobspec core_template PkgConfig::re2)
 
+simulator_library(simulator_debug tools/debug)
+target_link_libraries(simulator_debug PUBLIC simulator PRIVATE core_client core_server core_wire_rpc core_wire_serf)
+simulator_library(simulator_serve tools/serve)
+target_link_libraries(simulator_serve PUBLIC io_real_http simulator_debug PRIVATE core_api io_real_asio)
+
 simulator_library(simulator worlds worlds/api worlds/cluster worlds/gossip worlds/raft
   drive/expect drive/faults drive/managed drive/visitors drive/workload
   rules rules/cluster rules/coverage rules/gossip rules/raft rules/silence rules/tasks rules/visitors rules/watch
-  report run search tools/commands tools/debug tools/records)
+  report run search tools/commands tools/records)
 file(GLOB released_headers CONFIGURE_DEPENDS package/released/*.hpp)
 target_sources(simulator PRIVATE mutants/bench.cpp options.cpp ${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp
   PUBLIC FILE_SET HEADERS FILES mutants/bench.hpp options.hpp ${released_headers})
@@ -60,6 +65,7 @@ target_link_libraries(simulator
   PUBLIC simulator_scenario io_sim core_agent core_scheduler core_raft core_state core_wire_protobuf
     simulator_api simulator_generated simulator_mutants simulator_promises simulator_property
   PRIVATE agent_cli core_client core_gossip core_server core_wire_rpc core_wire_serf
+    simulator_debug simulator_serve
     simulator_explore simulator_load simulator_page simulator_quick simulator_rehearse simulator_rest simulator_shards simulator_try
     Boost::json Threads::Threads ZLIB::ZLIB PkgConfig::fyaml)
 
@@ -76,5 +82,5 @@ add_subdirectory(report/page)
 
 if(NOMAD_PROGRAMS)
   add_executable(nomad-sim main.cpp)
-  target_link_libraries(nomad-sim PRIVATE allocator simulator fmt::fmt)
+  target_link_libraries(nomad-sim PRIVATE agent_web_ui allocator simulator fmt::fmt)
 endif()

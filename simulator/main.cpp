@@ -1,4 +1,9 @@
 // The program nomad-sim: hands the command line to the command that it names.
+#include "agent/daemon/web_ui.hpp"
 #include "simulator/tools/commands/commands.hpp"
+#include "simulator/tools/serve/web_ui.hpp"
 
-int main(int argc, char** argv) { return simulator::commands::carry_out({argv, argv + argc}); }
+int main(int argc, char** argv) {
+  const simulator::commands::WebUi web_ui{agent::daemon::web_ui({})};
+  return simulator::commands::carry_out({argv, argv + argc}, &web_ui);
+}

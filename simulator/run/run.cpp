@@ -26,6 +26,7 @@
 #include "simulator/run/explain.hpp"
 #include "simulator/run/scripts.hpp"
 #include "simulator/run/unplaced.hpp"
+#include "simulator/run/user.hpp"
 #include "simulator/scenario/known_jobs.hpp"
 #include "simulator/scenario/lacks.hpp"
 #include "simulator/scenario/own_jobs.hpp"
@@ -143,6 +144,7 @@ class Run {
       try {
         play(result);
         if (result.error.empty()) result.error = overwritten_attribute(cluster_, scenario_, has_settled_);
+        extend_for_user(result);
         explain_violations(cluster_, scenario_, result.violations);
       } catch (const core::base::CheckFailed& failed) {
         result.violations.push_back({"CHECK", world_.now(), failed.what()});
@@ -175,6 +177,7 @@ class Run {
     for (const GeneratedSteps& steps : generated_)
       std::ranges::copy(steps.carried_out(), std::back_inserter(result.operations));
     result.unasked = choices_.unasked();
+    result.user = user_.recorded();
     if (options_.record) {
       result.choices = choices_.recorded();
       result.choices_too_long = choices_.too_long();
@@ -197,7 +200,7 @@ class Run {
     world_.watch(&expectations_);
     if (visitors_) world_.watch(&*visitors_);
     if (options_.timeline != nullptr) world_.watch(&recorder_.emplace(cluster_));
-    if (options_.visitor != nullptr) options_.visitor->enter({world_, cluster_, choices_, watch_});
+    if (options_.visitor != nullptr) options_.visitor->enter({world_, cluster_, choices_, watch_, &user_});
     if (options_.marks != nullptr) world_.watch(&marker_.emplace(world_, *options_.marks));
     if (!options_.trace_file.empty()) world_.watch(&trace_.emplace(world_, options_.trace_file, result.error));
   }
@@ -356,22 +359,21 @@ class Run {
     if (uptime_) uptime_->end();
     if (life_) life_->end();
     if (enrolments_) enrolments_->end();
-    std::vector<bool> written(cluster_.regions().size());
-    for (std::size_t region = 0; region < written.size(); ++region) write_something(region, written);
+    for (std::size_t region = 0; region < written_.size(); ++region) write_something(region);
     const TrueTime rested = world_.now() + (scenario_.workload ? scenario_.workload->rest : core::Duration{});
     const TrueTime patience = rested + scenario_.settle;
     const TrueTime end = std::min(patience, TrueTime{} + options_.stop_at.value_or(patience - TrueTime{}));
     if (scenario_.workload && !play_until(std::min(rested, end), result)) return;
-    std::vector<checkers::Violation> unwell = not_yet_well(written);
+    std::vector<checkers::Violation> unwell = not_yet_well();
     // Only in the first half of the time, so that what a late client gets has time to start.
     const auto awaits_clients = [&] {
       return world_.now() < patience - scenario_.settle / 2 && (unplaced_.awaits_clients() || unplaced_.awaits_tasks());
     };
     while ((!unwell.empty() || director_->awaits_command() || awaits_clients()) && world_.now() < end) {
       if (!play_until(world_.now() + ending_interval, result)) return;
-      unwell = not_yet_well(written);
+      unwell = not_yet_well();
       const bool is_late = !generated_.empty() && world_.now() >= patience - scenario_.settle / 2;
-      if (is_late && !keep_lasting(unwell, written, result)) return;
+      if (is_late && !keep_lasting(unwell, result)) return;
     }
     stopped_ = end < rested || (end < patience && !unwell.empty());
     if (stopped_) return;
@@ -390,15 +392,22 @@ class Run {
       result.violations.push_back(std::move(*violation));
   }
 
+  void extend_for_user(RunResult& result) {
+    while (!stopped_ && result.error.empty() && result.violations.empty() && user_.extends_run()) {
+      stopped_ = options_.stop_at && world_.now() >= TrueTime{} + *options_.stop_at;
+      if (!stopped_) play_until(world_.now() + ending_interval, result);
+    }
+  }
+
   // A generated job may fail and be replaced for ever, so that some work is pending at every moment. If nothing else
   // was found, this waits for the time that pending work may take, and keeps only what is still there. Returns false
   // if the run is over.
-  bool keep_lasting(std::vector<checkers::Violation>& found, const std::vector<bool>& written, RunResult& result) {
+  bool keep_lasting(std::vector<checkers::Violation>& found, RunResult& result) {
     const auto cleanups = std::ranges::count_if(
         found, [](const checkers::Violation& one) { return one.invariant == "LEFTOVER" || one.invariant == "ORPHAN"; });
     if (found.empty() || std::ssize(found) > cleanups + std::ssize(pending_work())) return true;
     if (!play_until(world_.now() + scenario_.workload->within, result)) return false;
-    const std::vector<checkers::Violation> later = not_yet_well(written);
+    const std::vector<checkers::Violation> later = not_yet_well();
     std::erase_if(found, [&](const checkers::Violation& one) {
       return std::ranges::count(later, one.what, &checkers::Violation::what) == 0;
     });
@@ -424,8 +433,8 @@ class Run {
     return true;
   }
 
-  std::vector<checkers::Violation> not_yet_well(const std::vector<bool>& written) {
-    std::vector<checkers::Violation> out = watch_.at_end(written);
+  std::vector<checkers::Violation> not_yet_well() {
+    std::vector<checkers::Violation> out = watch_.at_end(written_);
     if (life_) life_->at_end(out);
     if (enrolments_) enrolments_->at_end(out);
     if (api_users_ && !api_users_->is_finished())
@@ -439,13 +448,13 @@ class Run {
   }
 
   // An empty job: a write like any other, which places nothing.
-  void write_something(std::size_t region, std::vector<bool>& written) {
+  void write_something(std::size_t region) {
     const std::string job =
         fmt::format(R"({{"Job":{{"ID":"{0}","Name":"{0}","Region":"{1}","Type":"service","Datacenters":["*"],)"
                     R"("TaskGroups":[{{"Name":"none","Count":0,"Tasks":[{{"Name":"none","Driver":"raw_exec",)"
                     R"("Config":{{"command":"/bin/true"}}}}]}}]}}}})",
                     heal_job, cluster_.region_name(cluster_.regions()[region]));
-    const auto done = [&written, region](const Operator::Answer& answer) { written[region] = answer.status == 200; };
+    const auto done = [this, region](const Operator::Answer& answer) { written_[region] = answer.status == 200; };
     operator_.request("PUT", "/v1/jobs", job, done, region);
   }
 
@@ -465,6 +474,8 @@ class Run {
   Expectations expectations_;
   Scripts scripts_{cluster_, scenario_, choices_};
   DnsQueries dns_queries_{cluster_, choices_};
+  User user_{cluster_, story_, options_.user};
+  std::vector<bool> written_ = std::vector<bool>(cluster_.regions().size());  // by region: write_something() succeeded
   std::optional<Director> director_;
   std::optional<ApiWorkload> api_users_;
   std::optional<ManagedLife> life_;

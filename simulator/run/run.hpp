@@ -14,6 +14,7 @@
 #include "simulator/report/timeline.hpp"
 #include "simulator/rules/cluster/placements.hpp"
 #include "simulator/rules/watch/watch.hpp"
+#include "simulator/run/user_input.hpp"
 #include "simulator/scenario/scenario.hpp"
 
 namespace simulator {
@@ -28,6 +29,7 @@ struct Mark {
 };
 
 struct RunResult;
+class User;
 
 /// Looks into a run from between its events: a debugger.
 class Visitor {
@@ -37,6 +39,7 @@ class Visitor {
     Cluster& cluster;
     io_sim::Choices& choices;
     const checkers::Watch& watch;
+    User* user = nullptr;
   };
   virtual ~Visitor() = default;
   /// Once, before anything happens; what `inside` names lives as long as the run.
@@ -73,6 +76,7 @@ struct RunOptions {
   std::optional<core::Duration> until{};  // ends faults and workload, if that is before the scenario's `until`
   /// Called after each event before `until`. Once it returns a future, the run continues as that future.
   std::function<std::optional<Future>(const io_sim::World&, const coverage::Coverage&)> branch{};
+  const UserInput* user = nullptr;  // null: none
 };
 
 /// Held: no invariant failed; see also RunResult::unproven().
@@ -105,6 +109,7 @@ struct RunResult {
   std::map<std::string, std::uint64_t> situations{};  // a small world's coverage
   VisitsByName visits{};
   bool has_rejected_job = false;  // `error` is an agent's refusal of a job file
+  UserInput user{};
 
   /// No invariant failed, but a job was never placed, and the scenario did not expect that.
   bool unproven() const { return placements.unproven(); }

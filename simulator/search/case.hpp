@@ -13,12 +13,17 @@ struct Case {
   std::optional<Operations> only;  // nothing: all operations of the scenario
   NodeLimit limit;
   std::optional<core::Duration> until{};  // set if faults end before the scenario's `until`
+  UserInput user{};
   friend bool operator==(const Case&, const Case&) = default;
 };
 
 /// Options that run the case, which must outlive them.
 inline RunOptions options_for(const Case& of) {
-  return {.script = &of.choices, .only = of.only ? &*of.only : nullptr, .limit = of.limit, .until = of.until};
+  return {.script = &of.choices,
+          .only = of.only ? &*of.only : nullptr,
+          .limit = of.limit,
+          .until = of.until,
+          .user = &of.user};
 }
 
 /// The case that a recorded run was.
@@ -26,7 +31,8 @@ inline Case case_of(const RunResult& recorded) {
   return {recorded.choices,
           Operations(recorded.operations.begin(), recorded.operations.end()),
           {recorded.servers, recorded.clients},
-          recorded.until};
+          recorded.until,
+          recorded.user};
 }
 
 }  // namespace simulator::search

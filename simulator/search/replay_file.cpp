@@ -167,7 +167,7 @@ class Parser {
     // What is printed later must not steer a terminal.
     if (line != one_line(std::string(line))) return "unexpected control character";
     const std::string_view key = take_word(line);
-    const bool may_repeat = key == "stream" || key == "packed" || key == "file";
+    const bool may_repeat = key == "stream" || key == "packed" || key == "file" || key == "request";
     if (!may_repeat && !seen_.insert(std::string(key)).second) return fmt::format("duplicate key \"{}\"", key);
     if (key == "build")
       out_.build = line;
@@ -189,6 +189,10 @@ class Parser {
       return take_nodes(line);
     else if (key == "until")
       return take_until(line);
+    else if (key == "request")
+      return take_request(line);
+    else if (key == "served")
+      return parse_number(line, out_.played.user.until.ns) ? "" : "expected a number of nanoseconds";
     else if (key == "operations")
       return take_operations(line);
     else if (key == "stream")
@@ -254,6 +258,16 @@ class Parser {
     return "";
   }
 
+  std::string take_request(std::string_view line) {
+    std::vector<UserRequest>& requests = out_.played.user.requests;
+    auto request = parse_user_request(line);
+    if (!request) return "invalid request, expected \"request NANOSECONDS AGENT METHOD TARGET HEADER:VALUE... =BODY\"";
+    if (request->at <= (requests.empty() ? TrueTime{} : requests.back().at))
+      return "a request must be later than the start of the run and than the request before it";
+    requests.push_back(std::move(*request));
+    return "";
+  }
+
   std::string take_operations(std::string_view line) {
     out_.lines.operations = line_;
     auto& only = out_.played.only;
@@ -281,9 +295,9 @@ class Parser {
   }
 
   static constexpr const char* cut_short = "the replay file is truncated: the last line must be \"end HASH\"";
-  inline static const std::vector<std::string_view> known{"build",  "whole",    "mutant", "fell",       "held",
-                                                          "trace",  "scenario", "nodes",  "operations", "stream",
-                                                          "packed", "file",     "world",  "until"};
+  inline static const std::vector<std::string_view> known{
+      "build",      "whole",  "mutant", "fell", "held",  "trace", "scenario", "nodes",
+      "operations", "stream", "packed", "file", "world", "until", "request",  "served"};
   std::string_view text_;
   std::size_t line_ = 1;
   ReplayFile out_;
@@ -325,6 +339,9 @@ std::string text_of(const ReplayFile& file) {
     for (const Operation& operation : *file.played.only) out += ' ' + text_of(operation);
     out += '\n';
   }
+  for (const UserRequest& request : file.played.user.requests)
+    out += fmt::format("request {}\n", request_line(request));
+  if (file.played.user.until > TrueTime{}) out += fmt::format("served {}\n", file.played.user.until.ns);
   std::string streams = plain_streams(file.played.choices);
   if (streams.size() > most_plain) streams = packed_streams(file.played.choices);
   out += streams;

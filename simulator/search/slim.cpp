@@ -98,6 +98,7 @@ std::optional<Slim> slim(const Scenario& scenario, const Case& played) {
       number_of.emplace(operation.entry, static_cast<std::uint32_t>(operation.entry - entries + kept.size()));
   out.played.limit = played.limit;
   out.played.until = played.until;
+  out.played.user = played.user;
   out.played.only.emplace();
   for (const Operation& operation : *played.only)
     out.played.only->insert({number_of.at(operation.entry), operation.occurrence});

@@ -9,4 +9,7 @@ if(TARGET nomad)
       set_property(TEST ui.${part} APPEND PROPERTY ENVIRONMENT NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>)
     endif()
   endforeach()
+  add_test(NAME ui.served COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/ui/served_test.py -v)
+  set_tests_properties(ui.served PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77 LABELS processes
+    ENVIRONMENT "NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>;PYTHONDONTWRITEBYTECODE=1")
 endif()

@@ -1,4 +1,5 @@
 // Sends requests to the agent's HTTP API, with the user's token and the current page's region.
+import { simulated } from './format.js';
 import { PREFIX, query, withQuery } from './location.js';
 
 export const TOKEN_KEY = 'nomadTokenSecret';
@@ -55,6 +56,7 @@ export async function request(target, parameters = {}, options = {}) {
   }).catch(() => {
     throw new ApiError(0, 'The agent did not respond.');
   });
+  simulated.time = Number(response.headers.get('X-Nomad-Simulated-Time'));
   if (response.ok || response.status === accept) return response;
   throw new ApiError(response.status, (await response.text()).trim() || `HTTP status ${response.status}`);
 }

@@ -1,5 +1,8 @@
 // Formats numbers, sizes and times for display.
 
+/** The time of a cluster that `nomad-sim serve` simulates, in Unix milliseconds. It is 0 for a real cluster. */
+export const simulated = { time: 0 };
+
 /** @param {number} count @param {string} noun */
 export function counted(count, noun) {
   return `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
@@ -36,7 +39,7 @@ export function toDate(time) {
  * @param {Date} date
  */
 export function relative(date) {
-  const seconds = (Date.now() - date.getTime()) / 1000;
+  const seconds = ((simulated.time || Date.now()) - date.getTime()) / 1000;
   const size = Math.abs(seconds);
   if (size < 5) return 'just now';
   const [divisor, unit] = size < 60 ? [1, 's'] : size < 3600 ? [60, 'm'] : size < 86400 ? [3600, 'h'] : [86400, 'd'];

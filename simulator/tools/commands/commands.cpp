@@ -66,6 +66,7 @@ const std::vector<Command>& all() {
       {"shard", "run one part of a campaign on a worker (started by `run --on`)", shard},
       {"shrink", "minimise a replay file further", shrink},
       {"debug", "step forward and backward through a run, inspect its state and fork it", debug},
+      {"serve", "serve the HTTP API and the web UI of a simulated cluster at one moment of a run", serve_run},
       {"explore", "check every event order of a few Raft servers, up to a given depth", explore},
       {"gossip", "run property tests on small gossip pools", gossip},
       {"jobs", "run property tests on the servers with random jobs and operator commands", jobs},
@@ -85,8 +86,10 @@ int refuse(std::string_view command, std::string_view error) {
   return exit_scenario;
 }
 
-int carry_out(const std::vector<std::string>& arguments) {
-  Invocation invocation{arguments.empty() ? "nomad-sim" : arguments[0], {}};
+int carry_out(const std::vector<std::string>& arguments) { return carry_out(arguments, nullptr); }
+
+int carry_out(const std::vector<std::string>& arguments, const WebUi* web_ui) {
+  Invocation invocation{arguments.empty() ? "nomad-sim" : arguments[0], {}, web_ui};
   if (arguments.size() < 2) {
     fmt::print(stderr, "nomad-sim: no scenario given\nTry nomad-sim --help.\n");
     return exit_scenario;

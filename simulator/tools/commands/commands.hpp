@@ -17,9 +17,12 @@ enum Exit : int {
   exit_time_over = 5,          // the time was over, or a signal came, before the work was done
 };
 
+struct WebUi;  // tools/serve/web_ui.hpp
+
 struct Invocation {
   std::string program;                 // as it was called, for commands that are printed
   std::vector<std::string> arguments;  // after the command's name
+  const WebUi* web_ui = nullptr;       // null: the program has none
 };
 
 struct Command {
@@ -32,6 +35,8 @@ const std::vector<Command>& all();
 /// Finds the command that the arguments name (`arguments[0]` is the program) and carries it out; what names none is
 /// for `run`. The exit code.
 int carry_out(const std::vector<std::string>& arguments);
+/// The same in a program that has the web UI, for `serve`.
+int carry_out(const std::vector<std::string>& arguments, const WebUi* web_ui);
 
 /// Prints "nomad-sim NAME: ERROR" and where to look.
 int refuse(std::string_view command, std::string_view error);
@@ -46,6 +51,7 @@ int schema(const Invocation& invocation);
 int shard(const Invocation& invocation);
 int shrink(const Invocation& invocation);
 int debug(const Invocation& invocation);
+int serve_run(const Invocation& invocation);  // in simulator/tools/serve
 int explore(const Invocation& invocation);
 int gossip(const Invocation& invocation);
 int jobs(const Invocation& invocation);

@@ -5,55 +5,11 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "simulator/options.hpp"
-#include "simulator/search/keep.hpp"
 #include "simulator/tools/commands/commands.hpp"
-#include "simulator/tools/commands/mutant_option.hpp"
-#include "simulator/tools/commands/replay_input.hpp"
-#include "simulator/tools/debug/inspector.hpp"
-#include "simulator/tools/debug/session.hpp"
+#include "simulator/tools/commands/debugged_run.hpp"
 
 namespace simulator::commands {
 namespace {
-
-// The run that is looked at: of a replay file, or of a scenario and a seed.
-struct Subject {
-  std::optional<ReplayInput> replayed;
-  std::optional<Scenario> scenario;
-  std::uint64_t seed = 1;
-  std::string mutant;  // that is switched on
-
-  void play(debug::Channel channel) const {
-    const Scenario& played = replayed ? replayed->scenario : *scenario;
-    debug::Inspector inspector(std::move(channel), [&](const RunResult& result) {
-      return search::replay_text(played, result, replayed ? replayed->file.mutant : mutant);
-    });
-    RunOptions options = replayed ? search::options_for(replayed->file.played) : RunOptions{.seed = seed};
-    options.visitor = &inspector;
-    options.record = true;
-    run_once(played, options);
-  }
-};
-
-// The error is the whole line to print.
-std::expected<Subject, std::string> read_subject(const std::string& path, std::uint64_t seed,
-                                                 const std::string& mutant) {
-  Subject out;
-  out.seed = seed;
-  out.mutant = mutant;
-  if (path.ends_with(".yaml") || path.ends_with(".yml")) {
-    auto scenario = load_scenario(path);
-    if (!scenario) return std::unexpected(scenario.error());
-    out.scenario.emplace(std::move(*scenario));
-  } else {
-    auto input = read_replay_input(path);
-    if (!input) return std::unexpected(input.error());
-    if (!input->file.world.empty())
-      return std::unexpected(path + ": the debugger needs a run of a scenario; use `nomad-sim replay` for this file");
-    out.replayed.emplace(std::move(*input));
-  }
-  return out;
-}
 
 // Whether there is to be another command.
 bool carry_out(debug::Session& session, const std::string& line, int& exit) {
@@ -89,32 +45,26 @@ int converse(debug::Session& session) {
 }  // namespace
 
 int debug(const Invocation& invocation) {
-  std::uint64_t seed = 1;
-  std::string mutant;
+  DebuggedRun run;
   std::vector<std::string> commands;
   Options options("debug FILE [options]",
                   "Debug the run of a replay file, or of a scenario (.yaml) and a seed. Step forward or backward to "
                   "any\nevent, inspect each node's state, trace an event's causes and fork the run. Commands are read "
                   "from the\nterminal, standard input or --command; `help` lists them.");
-  options.number("--seed", seed, "N", "seed for a scenario (default: 1)");
+  run.add_options(options);
   options.custom("--command", "TEXT", "run this command instead of reading input; can be repeated",
                  [&](const std::string& text) {
                    commands.push_back(text);
                    return std::string();
                  });
-  add_mutant_option(options, mutant);
   const auto files = options.parse(invocation.arguments);
   if (!files) return refuse("debug", files.error());
   if (options.help_asked()) {
     fmt::print("{}\nCommands\n{}", options.help(), debug::Session::help());
     return exit_held;
   }
-  if (files->size() != 1) return refuse("debug", "expects one replay file or scenario");
-  const auto subject = read_subject(files->at(0), seed, mutant);
-  if (!subject) return refuse_file(subject.error());
-  if (subject->replayed && options.given("--seed"))
-    return refuse("debug", "--seed applies only to scenarios, not to replay files");
-  debug::Session session([&](debug::Channel channel) { subject->play(std::move(channel)); });
+  if (const auto refused = run.load("debug", options, *files)) return *refused;
+  debug::Session session = run.start(false);
   if (commands.empty()) return converse(session);
   int exit = exit_held;
   for (const std::string& command : commands) {

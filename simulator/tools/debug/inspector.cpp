@@ -11,13 +11,16 @@
 
 #include "core/server/server.hpp"
 #include "simulator/rules/table.hpp"
+#include "simulator/run/user.hpp"
 #include "simulator/search/points.hpp"
+#include "simulator/tools/debug/api_read.hpp"
 #include "simulator/tools/debug/node_state.hpp"
 
 namespace simulator::debug {
 namespace {
 
 constexpr std::size_t longest_chain = 30;  // events of a cause chain
+constexpr const char* scenario_ended = "the scenario has ended without a failure, and its cluster keeps running";
 
 std::uint64_t number_of(const std::vector<std::string>& words, std::size_t place, std::uint64_t otherwise) {
   std::uint64_t out = otherwise;
@@ -40,11 +43,21 @@ std::string field(const core::raft::Raft& raft, const std::string& name) {
 void Inspector::enter(const Inside& inside) {
   inside_.emplace(inside);
   inside.world.watch(this);
+  if (is_served_) {
+    inside.user->attach();
+    inside.user->on_response = [this](TrueTime sent, std::optional<core::world::ApiAnswered> answer) {
+      ApiResponse response = answer ? ApiResponse{answer->status, std::move(answer->headers), std::move(answer->body)}
+                                    : simulator_error(502, "the agent ended before it responded");
+      response.sent_ns = sent.ns;
+      write_responses_ += encode(response);
+    };
+  }
   serve();
 }
 
 void Inspector::handled(io_sim::NodeId node, io_sim::TrueTime at, const core::world::Event& event,
                         const core::world::Effects& effects) {
+  if (read_) return;
   chronicle_.add(node, at, event, effects);
   between_steps_ = false;
   std::string why = breakpoint_that_holds();
@@ -55,8 +68,11 @@ void Inspector::handled(io_sim::NodeId node, io_sim::TrueTime at, const core::wo
 
 bool Inspector::passed() {
   between_steps_ = true;
+  if (read_) finish_read();
   if (auto fallen = newly_fallen()) {
     stop(std::move(*fallen));
+  } else if (is_served_ && inside_->user->has_extended_run() && !std::exchange(has_told_end_, true)) {
+    stop(scenario_ended);
   } else if (inside_->world.next().ns > run_.until_ns) {
     stop("here");
   } else if (run_.moments_every_ms > 0 &&
@@ -76,7 +92,8 @@ std::optional<std::string> Inspector::newly_fallen() {
 }
 
 void Inspector::over(const RunResult& result) {
-  over_ = true;
+  if (read_) finish_read();
+  over_ = between_steps_ = true;
   result_ = &result;
   fell_ = result.verdict == Verdict::fell;
   verdict_ = result.verdict == Verdict::scenario_wrong ? result.error
@@ -86,8 +103,9 @@ void Inspector::over(const RunResult& result) {
   for (const checkers::Unplaced& job : result.placements.unplaced) verdict_ += "\n" + job.text;
   for (const auto& violation : result.violations)
     verdict_ += fmt::format("\n{} fell at {}: {}", violation.invariant, time_text(violation.at), violation.what);
-  reply(Frame::Kind::answer, verdict_);
-  for (;;) serve();
+  stop(verdict_);
+  // Only a served run gets here. Its user may look at what follows a failure.
+  for (;; passed()) step_unjudged(inside_->world);
 }
 
 void Inspector::stop(std::string why) {
@@ -120,25 +138,66 @@ void Inspector::serve() {
   }
 }
 
-bool Inspector::answer(const std::string& request) {
-  const std::vector<std::string> asked = words(request.substr(0, request.find('\n')));
+bool Inspector::begin_run(const std::string& request) {
+  run_ = decode_run(request).value_or(Run{});
+  const bool is_bounded = run_.until_ns != Run{}.until_ns || run_.until_event != Run{}.until_event;
+  if (over_ ? !is_served_ || !is_bounded : is_served_ && has_told_end_ && !is_bounded) {
+    reply(Frame::Kind::answer, over_ ? verdict_ : scenario_ended);
+    return false;
+  }
+  last_moment_ = Wall::now();
+  coverage_.clear();
+  watched_.clear();
+  // What is to be seen as a change has its first value now.
+  breakpoint_that_holds();
+  if (between_steps_ && inside_->world.next().ns > run_.until_ns) {
+    reply(Frame::Kind::answer, "here");  // the next thing to happen would be past it
+    return false;
+  }
+  return true;
+}
+
+void Inspector::finish_read() {
+  reply(Frame::Kind::answer, encode(read_api(inside_->cluster, read_.value(), is_read_endless_)));
+  ::_exit(0);
+}
+
+std::optional<std::string> Inspector::answer_for_api(const std::vector<std::string>& asked, std::string_view lines) {
   const std::string verb = asked.empty() ? "" : asked[0];
-  if (verb == "run") {
-    if (over_) {
-      reply(Frame::Kind::answer, verdict_);
-      return false;
-    }
-    run_ = decode_run(request).value_or(Run{});
-    last_moment_ = Wall::now();
-    coverage_.clear();
-    watched_.clear();
-    // What is to be seen as a change has its first value now.
-    breakpoint_that_holds();
-    if (between_steps_ && inside_->world.next().ns > run_.until_ns) {
-      reply(Frame::Kind::answer, "here");  // the next thing to happen would be past it
-      return false;
-    }
+  User& user = *inside_->user;
+  if (verb == "token") return inside_->cluster.operator_token();
+  if (verb == "requests") return request_lines(user.requests());
+  if (verb == "responses") return std::exchange(write_responses_, {});
+  if (verb == "choose") {
+    const auto node = choose_agent(inside_->cluster, std::string(lines));
+    return node ? "agent " + inside_->cluster.name(*node) : "error " + node.error();
+  }
+  if (verb == "set-requests") {
+    user.set_requests(parse_user_requests(lines));
+  } else if (verb == "detach") {
+    is_served_ = false;
+    user.detach();
+  } else {
+    return std::nullopt;
+  }
+  return "";
+}
+
+bool Inspector::answer(const std::string& request) {
+  const std::size_t first_line = std::min(request.find('\n'), request.size());
+  const std::vector<std::string> asked = words(request.substr(0, first_line));
+  const std::string_view lines = std::string_view(request).substr(std::min(first_line + 1, request.size()));
+  const std::string verb = asked.empty() ? "" : asked[0];
+  if (verb == "run") return begin_run(request);
+  if (verb == "read") {
+    read_ = parse_user_request(lines).value();
+    is_read_endless_ = number_of(asked, 1, 0) != 0;
+    if (between_steps_) finish_read();
     return true;
+  }
+  if (auto text = answer_for_api(asked, lines)) {
+    reply(Frame::Kind::answer, std::move(*text));
+    return false;
   }
   if (verb == "wake") {
     fork_moment();

@@ -24,6 +24,9 @@ class Inspector final : public Visitor, private io_sim::Watcher {
   using FileOf = std::function<std::expected<std::string, std::string>(const RunResult&)>;
   Inspector(Channel channel, FileOf file_of) : channel_(std::move(channel)), file_of_(std::move(file_of)) {}
 
+  /// Call it before the run begins. The run then takes API requests, and its world goes on after its end.
+  void serve_api() { is_served_ = true; }
+
   /// Waits for the first request.
   void enter(const Inside& inside) override;
   bool passed() override;
@@ -40,6 +43,12 @@ class Inspector final : public Visitor, private io_sim::Watcher {
   /// Whether the run goes on.
   bool answer(const std::string& request);
   std::string answer_text(const std::vector<std::string>& words);
+  /// Whether the run goes on.
+  bool begin_run(const std::string& request);
+  /// Nothing if the verb is not about the API. `lines` follow the request's first line.
+  std::optional<std::string> answer_for_api(const std::vector<std::string>& words, std::string_view lines);
+  /// Answers `read_` and exits. The world must be between two steps.
+  [[noreturn]] void finish_read();
   void reply(Frame::Kind kind, std::string text, const Channel* passed = nullptr) const;
   /// True in the double.
   bool fork_moment();
@@ -65,6 +74,11 @@ class Inspector final : public Visitor, private io_sim::Watcher {
   bool over_ = false;
   bool fell_ = false;
   std::string verdict_;
+  bool is_served_ = false;
+  bool has_told_end_ = false;        // of a served run's scenario
+  std::optional<UserRequest> read_;  // set in a copy that exists only to answer it
+  bool is_read_endless_ = false;
+  std::string write_responses_;  // encoded, and not yet taken
   Wall::time_point last_moment_ = Wall::now();
   std::map<std::string, std::uint64_t> coverage_;                          // as it was at the last look, if asked for
   std::map<std::pair<io_sim::NodeId, std::string>, std::string> watched_;  // fields of servers, as they were

@@ -153,12 +153,14 @@ void Session::begin_from(std::size_t moment) {
   here_ = wake(moments_[moment].channel);
   at_ = {};
   at_.event = moments_[moment].event;
-  at_.time_ns = moments_[moment].time_ns;
+  at_.time_ns = time_ns_ = moments_[moment].time_ns;
+  if (set_requests_) ask(here_, *set_requests_);
 }
 
 Session::Outcome Session::run(Run run) {
   run.moments_every_ms = moments_every_ms_;
   at_ = ask(here_, encode(run));
+  time_ns_ = at_.text == "here" && run.until_ns != Run{}.until_ns ? run.until_ns : at_.time_ns;
   return {where() + (at_.text == "here" ? "" : ": " + at_.text) + "\n"};
 }
 
@@ -299,6 +301,7 @@ Session::Outcome Session::fork(const Words& words) {
   std::uint64_t held = 0;
   for (std::uint64_t i = 0; i < *count; ++i) {
     const Channel future = wake(here_);
+    ask(future, "detach");
     ask(future, fmt::format("branch {}", *seed + i));
     const Frame end = ask(future, encode(Run{}));
     if (end.fell)
@@ -337,7 +340,8 @@ Session::Outcome Session::save(const Words& words) {
   if (std::filesystem::exists(path, ignored))
     return wrong(fmt::format("{} already exists; choose another file name", path));
   const Channel future = wake(here_);
-  Frame end = at_.over ? at_ : ask(future, encode(Run{}));
+  ask(future, "detach");
+  Frame end = ask(future, encode(Run{}));
   if (!end.over) end = ask(future, encode(Run{}));  // it stopped once where an invariant fell
   const std::string told = ask(future, "file").text;
   if (!told.starts_with("file ")) return wrong(told.starts_with("error ") ? told.substr(6) : told);

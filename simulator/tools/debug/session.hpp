@@ -2,10 +2,14 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "simulator/run/user_input.hpp"
+#include "simulator/tools/debug/api_response.hpp"
 #include "simulator/tools/debug/channel.hpp"
 #include "simulator/tools/debug/request.hpp"
 
@@ -27,6 +31,25 @@ class Session {
   std::string where() const;
 
   static std::string help();
+  std::vector<std::string> node_names();
+
+  // The rest is for a served run (Inspector::serve_api), and is in session_api.cpp.
+
+  /// The virtual time that the run has reached. It may be later than the last event.
+  core::Instant time() const { return core::Instant{time_ns_}; }
+  /// Runs until `end`, even past a failure or the scenario's end. Returns a line about each of those.
+  std::string pass_until(core::Instant end);
+  /// Whether the run cannot go on, because its scenario is wrong or its process has exited.
+  bool is_lost() const { return at_.over && !at_.fell; }
+  /// Empty without ACLs.
+  std::string operator_token();
+  /// Asks a copy of the run. An empty `agent` means the leader. See read_api() in api_read.hpp.
+  ApiResponse read_api(UserRequest request, bool is_endless);
+  /// Adds a request to the branch now, in place of all later ones. Returns it with its time and agent, or why the agent
+  /// cannot take it. `news` is as for pass_until().
+  std::expected<UserRequest, std::string> write_api(UserRequest request, std::string& news);
+  /// The responses to writes that have come since the last call.
+  std::vector<ApiResponse> take_write_responses();
 
  private:
   struct Moment {
@@ -49,7 +72,8 @@ class Session {
   Outcome save(const Words& words);
   Outcome messages(const Words& words);
   std::string breakpoints() const;
-  Words node_names();
+  std::expected<std::string, std::string> choose_agent(const std::string& name);
+  void set_requests(const std::vector<UserRequest>& requests);
 
   /// Sends a request; moments that come before its answer are kept.
   Frame ask(const Channel& to, const std::string& request);
@@ -60,6 +84,8 @@ class Session {
   std::vector<Moment> moments_;  // in the order of time; the first is the beginning
   Channel here_;
   Frame at_;
+  std::int64_t time_ns_ = 0;
+  std::optional<std::string> set_requests_;  // tells a checkpoint of the writes that were made after it was taken
   std::vector<Breakpoint> breakpoints_;
   std::uint32_t moments_every_ms_ = 40;
 };
