@@ -89,7 +89,7 @@ SIMULATOR = {
     "drive/visitors": "rules rules/coverage rules/visitors scenario worlds/cluster",
     "drive/workload": "drive/api drive/faults drive/generated drive/managed report/story.hpp rules rules/api rules/coverage "
                       "rules/watch rules/raft/trust.hpp scenario worlds/cluster",
-    "property": "rules/gossip rules/raft/safety",
+    "property": "rules/gossip rules/raft/safety rules/raft/steps",
     "property/examples": "property",
     "worlds": "rules/violation.hpp",
     "worlds/api": "drive/api worlds",

@@ -1,7 +1,8 @@
 // Where a small world's chance comes from: a seed, or a list of numbers.
 //
-// A list is what RapidCheck can shrink: any list of any length is a valid run, and past its end each draw is the
-// simplest there is: zero, no, the shortest. A seed cannot be made smaller.
+// Any list of any length is a valid run, and past its end each draw is the simplest there is: zero, no, the shortest. A
+// run draws many thousand numbers, so a short list affects only its first moments. The list {seed_follows, N} therefore
+// stands for the seed N.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +16,12 @@ namespace simulator::property {
 class Draws {
  public:
   explicit Draws(std::uint64_t seed) : rng_(seed) {}
-  explicit Draws(std::vector<std::uint64_t> numbers) : listed_(true), numbers_(std::move(numbers)) {}
+  explicit Draws(std::vector<std::uint64_t> numbers)
+      : listed_(numbers.size() != 2 || numbers[0] != seed_follows),
+        rng_(listed_ ? 0 : numbers[1]),
+        numbers_(std::move(numbers)) {}
+
+  static constexpr std::uint64_t seed_follows = ~std::uint64_t{};
 
   std::uint64_t next() {
     if (!listed_) return rng_.next();

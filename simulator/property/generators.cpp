@@ -1,6 +1,9 @@
 #include "simulator/property/generators.hpp"
 
+#include <algorithm>
 #include <ostream>
+
+#include "simulator/property/raft_mix.hpp"
 
 namespace simulator::property {
 
@@ -8,7 +11,7 @@ using namespace core::raft;
 
 namespace {
 
-constexpr std::size_t most_named = 26;
+constexpr std::size_t most_named = 1024;
 
 rc::Gen<std::size_t> below(std::size_t bound) { return rc::gen::inRange<std::size_t>(0, bound); }
 
@@ -28,10 +31,33 @@ rc::Gen<GossipOperation> of_member(std::size_t members) {
   return rc::gen::map(below(members), [](std::size_t member) -> GossipOperation { return Operation{member}; });
 }
 
-rc::Gen<RaftOperation> member_change(std::size_t servers) {
-  return rc::gen::map(rc::gen::pair(below(4), below(servers)), [](const std::pair<std::size_t, std::size_t>& drawn) {
-    return RaftOperation(ChangeMember{static_cast<ChangeMember::Change>(drawn.first), drawn.second});
-  });
+// Each list with one pause of half its length.
+template <class Pause, class Operations>
+rc::Seq<Operations> shorten_pauses(const Operations& operations) {
+  return rc::seq::mapMaybe(rc::seq::range<std::size_t>(0, operations.size()),
+                           [=](std::size_t at) -> rc::Maybe<Operations> {
+                             const auto* const pause = std::get_if<Pause>(&operations[at]);
+                             if (pause == nullptr || pause->time < std::chrono::milliseconds(2)) return rc::Nothing;
+                             Operations shorter = operations;
+                             shorter[at] = Pause{std::chrono::floor<std::chrono::milliseconds>(pause->time / 2)};
+                             return shorter;
+                           });
+}
+
+// `draw` makes a list of so many steps. Even RapidCheck's first tests get several, because one fault shows little.
+template <class Pause, class Operations, class Draw>
+rc::Gen<Operations> history(Draw draw) {
+  return [draw](const rc::Random& random, int size) {
+    core::Rng rng(rc::Random(random).next());
+    return rc::shrinkable::shrinkRecur(draw(rng, 4 + static_cast<std::size_t>(size) / 4), [](const Operations& list) {
+      return rc::seq::concat(rc::shrink::removeChunks(list), shorten_pauses<Pause>(list));
+    });
+  };
+}
+
+rc::Gen<RaftOperations> raft_history(std::size_t servers, RaftFeatures features) {
+  return history<Pass, RaftOperations>(
+      [=](core::Rng& rng, std::size_t steps) { return draw_raft_operations(rng, servers, steps, features); });
 }
 
 // Small numbers: that they meet what is there is more telling than that they are large.
@@ -127,21 +153,28 @@ rc::Gen<RaftOperation> raft_operation(std::size_t servers) {
   });
 }
 
-rc::Gen<RaftOperations> raft_operations(std::size_t servers) {
-  return rc::gen::container<RaftOperations>(raft_operation(servers));
+rc::Gen<RaftOptions> raft_options(std::size_t servers) {
+  return [servers](const rc::Random& random, int /*size*/) {
+    core::Rng rng(rc::Random(random).next());
+    RaftOptions drawn = draw_raft_options(rng, servers);
+    RaftOptions quiet = RaftOptions::quiet(servers);
+    quiet.seed = drawn.seed = rng.next();
+    quiet.checks_steps = drawn.checks_steps = true;
+    RaftOptions limited = drawn;
+    std::string ignored;
+    limited.limits = draw_raft_limits(rng, ignored);
+    return rc::shrinkable::just(limited, rc::seq::just(rc::shrinkable::just(quiet), rc::shrinkable::just(drawn)));
+  };
 }
 
+rc::Gen<RaftOperations> raft_operations(std::size_t servers) { return raft_history(servers, RaftFeatures::faults); }
+
 rc::Gen<RaftOperations> raft_operations_with_members(std::size_t servers) {
-  return rc::gen::container<RaftOperations>(
-      rc::gen::weightedOneOf<RaftOperation>({{6, raft_operation(servers)}, {1, member_change(servers)}}));
+  return raft_history(servers, RaftFeatures::members);
 }
 
 rc::Gen<RaftOperations> raft_operations_with_snapshots(std::size_t servers) {
-  return rc::gen::container<RaftOperations>(
-      rc::gen::weightedOneOf<RaftOperation>({{8, raft_operation(servers)},
-                                             {1, member_change(servers)},
-                                             {2, of_server<TakeSnapshot>(servers)},
-                                             {2, of_server<Read>(servers)}}));
+  return raft_history(servers, RaftFeatures::snapshots);
 }
 
 rc::Gen<Message> raft_message() {
@@ -152,6 +185,7 @@ rc::Gen<Message> raft_message() {
 }
 
 rc::Gen<GossipOperation> gossip_operation(std::size_t members) {
+  const std::size_t with_bit = std::min<std::size_t>(members, 63);
   return rc::gen::weightedOneOf<GossipOperation>({
       {6, rc::gen::map(time(20'000), [](core::Duration time) { return GossipOperation(PassTime{time}); })},
       {2, of_member<StartMember>(members)},
@@ -159,9 +193,9 @@ rc::Gen<GossipOperation> gossip_operation(std::size_t members) {
                        [](const std::pair<std::size_t, std::size_t>& drawn) {
                          return GossipOperation(StartMember{drawn.first, static_cast<StartMember::How>(drawn.second)});
                        })},
-      {1, rc::gen::map(rc::gen::pair(below(members), below(members)),
+      {1, rc::gen::map(rc::gen::pair(below(with_bit), below(with_bit)),
                        [](const std::pair<std::size_t, std::size_t>& ends) {
-                         return GossipOperation(SplitPool{1U << ends.first | 1U << ends.second, true});
+                         return GossipOperation(SplitPool{1UL << ends.first | 1UL << ends.second, true});
                        })},
       {2, of_member<KillMember>(members)},
       {1, of_member<LeaveMember>(members)},
@@ -169,7 +203,7 @@ rc::Gen<GossipOperation> gossip_operation(std::size_t members) {
                        [](const std::pair<std::size_t, std::size_t>& who) {
                          return GossipOperation(ForceLeaveMember{who.first, who.second});
                        })},
-      {1, rc::gen::map(rc::gen::inRange<std::uint64_t>(0, std::uint64_t{1} << members),
+      {1, rc::gen::map(rc::gen::inRange<std::uint64_t>(0, std::uint64_t{1} << with_bit),
                        [](std::uint64_t side) { return GossipOperation(SplitPool{side}); })},
       {1, rc::gen::just(GossipOperation(HealPool{}))},
       {1, rc::gen::map(rc::gen::inRange<std::uint64_t>(0, 40),
@@ -182,13 +216,23 @@ rc::Gen<GossipOperation> gossip_operation(std::size_t members) {
 }
 
 rc::Gen<GossipOperations> gossip_operations(std::size_t members) {
-  return rc::gen::container<GossipOperations>(gossip_operation(members));
+  return history<PassTime, GossipOperations>(
+      [=](core::Rng& rng, std::size_t steps) { return draw_gossip_operations(rng, members, steps); });
 }
 
 rc::Gen<std::vector<std::uint64_t>> numbers() {
-  return rc::gen::container<std::vector<std::uint64_t>>(rc::gen::arbitrary<std::uint64_t>());
+  return [](const rc::Random& random, int /*size*/) {
+    using Numbers = std::vector<std::uint64_t>;
+    return rc::shrinkable::just(Numbers{Draws::seed_follows, rc::Random(random).next()},
+                                rc::seq::just(rc::shrinkable::just(Numbers{})));
+  };
 }
 
+void showValue(const RaftOptions& options, std::ostream& out) {
+  out << "servers=" << options.servers << " voters=" << options.voters << " seed=" << options.seed
+      << " loss=" << options.loss << " duplicates=" << options.duplicates << " in_order=" << options.in_order
+      << " snapshot_every=" << options.snapshot_every << " max_append_entries=" << options.max_append_entries;
+}
 void showValue(const RaftOperation& operation, std::ostream& out) { out << text(operation, most_named); }
 void showValue(const GossipOperation& operation, std::ostream& out) { out << text(operation, most_named); }
 

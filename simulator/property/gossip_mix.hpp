@@ -4,6 +4,7 @@
 // `Source` is io_sim::Stream or core::Rng.
 #pragma once
 
+#include <algorithm>
 #include <vector>
 
 #include "simulator/property/gossip_operations.hpp"
@@ -39,12 +40,13 @@ class GossipMix {
       out.push_back(
           StartMember{member, source.chance(0.5) ? StartMember::How::alone : StartMember::How::from_snapshot});
     }
-    if (kind == Kind::cut) out.push_back(SplitPool{1U << member | 1U << source.below(members_), true});
+    if (kind == Kind::cut) out.push_back(SplitPool{bit(member) | bit(source.below(members_)), true});
     if (kind == Kind::heal) out.push_back(HealPool{});
     if (kind == Kind::kill) out.push_back(KillMember{member});
     if (kind == Kind::leave) out.push_back(LeaveMember{member});
     if (kind == Kind::force_leave) out.push_back(ForceLeaveMember{source.below(members_), member});
-    if (kind == Kind::split) out.push_back(SplitPool{source.below(std::uint64_t{1} << members_)});
+    if (kind == Kind::split)
+      out.push_back(SplitPool{source.below(std::uint64_t{1} << std::min<std::size_t>(members_, 63))});
     if (kind == Kind::lose) out.push_back(LoseDatagrams{source.below(40)});
     if (kind == Kind::stall)
       out.push_back(StallMember{member, source.between(std::chrono::seconds(1), std::chrono::seconds(10))});
@@ -52,6 +54,8 @@ class GossipMix {
 
  private:
   enum class Kind { start, heal, kill, leave, force_leave, split, lose, stall, cut, restart };
+
+  static std::uint64_t bit(std::size_t member) { return std::uint64_t{1} << member % 64; }
 
   std::size_t members_;
   std::vector<Kind> kinds_{Kind::start};

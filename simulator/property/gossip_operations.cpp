@@ -1,5 +1,6 @@
 #include "simulator/property/gossip_operations.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <optional>
 
@@ -39,7 +40,7 @@ struct GossipText {
   }
   std::string operator()(const SplitPool& split) const {
     std::string one;
-    for (std::size_t i = 0; i < members; ++i)
+    for (std::size_t i = 0; i < std::min<std::size_t>(members, 64); ++i)
       if (split.side >> i & 1) one += name(i);
     if (split.only_a_link) return "the link is cut: " + one;
     return fmt::format("the pool splits: {} | the others", one.empty() ? "nobody" : one);

@@ -21,6 +21,9 @@ std::string text_of_news(const Effect& effect) {
   return "something else";
 }
 
+// Only the first 64 members have a bit in a SplitPool.
+std::uint64_t bit_of(std::size_t member) { return member < 64 ? std::uint64_t{1} << member : 0; }
+
 }  // namespace
 
 void GossipPool::start(std::size_t i) {
@@ -39,6 +42,8 @@ void GossipPool::boot(std::size_t i) {
   config.merge_rule = MergeRule::nomad_servers_only;
   config.tags = {{"role", "nomad"}, {"port", "4647"}, {"build", "1.6.5"}, {"id", name(i)}};
   if (lives_[i] > 0) config.tags["life"] = std::to_string(lives_[i]);
+  situations_.note(GossipSituation::member_restarted, lives_[i] > 0);
+  situations_.note(GossipSituation::snapshot_used, !config.snapshot.empty());
   members_ever_ = std::max(members_ever_, i + 1);
   invariants_.started(name(i));
   invariants_.disturbed(name(i), now);
@@ -64,7 +69,8 @@ bool GossipPool::reachable(std::size_t a, std::size_t b) const {
     const auto found = groups_.find(i);
     return found == groups_.end() ? 0 : found->second;
   };
-  return group(a) == group(b) && (cut_link_ == 0 || a == b || cut_link_ != (1U << a | 1U << b));
+  const bool is_cut = a != b && std::max(a, b) < 64 && cut_link_ == (bit_of(a) | bit_of(b));
+  return group(a) == group(b) && !is_cut;
 }
 
 Instant GossipPool::stalled_until(std::size_t i) const {
@@ -86,6 +92,12 @@ void GossipPool::tell(std::size_t i, const Event& event) {
 
 void GossipPool::join(std::size_t i, std::size_t to) { tell(i, JoinRequested{RequestId{++order_}, {address(to)}}); }
 
+// A member refuses more than `max_inbound_streams` joins at a time, and nothing here retries them.
+void GossipPool::join_in_turn(std::size_t i, std::size_t to) {
+  join(i, to);
+  if (i > 0 && i % (max_inbound_streams / 2) == 0) run_for(100ms);
+}
+
 void GossipPool::carry(std::size_t from, const std::vector<Effect>& effects) {
   const Duration held = std::max(Duration{}, stalled_until(from) - now);
   for (const Effect& effect : effects) {
@@ -95,6 +107,8 @@ void GossipPool::carry(std::size_t from, const std::vector<Effect>& effects) {
       bytes += datagram->bytes.size();
       const bool lost = draws_.chance(links.loss);
       const int copies = lost || !reachable(from, to) ? 0 : draws_.chance(links.duplicates) ? 2 : 1;
+      situations_.note(reachable(from, to) ? GossipSituation::datagram_lost : GossipSituation::datagram_cut_off,
+                       copies == 0);
       for (int copy = 0; copy < copies; ++copy)
         schedule(to, DatagramReceived{address(from), datagram->bytes},
                  held + draws_.between(links.latency, 2 * links.latency + Duration{1}));
@@ -134,9 +148,16 @@ void GossipPool::carry(std::size_t from, const std::vector<Effect>& effects) {
       ++joins_finished;
     } else if (std::holds_alternative<Left>(effect)) {
       gone[from] = now;
+      situations_.note(GossipSituation::member_left);
       invariants_.ended(name(from));
       if (leaving_in_order_.erase(from) > 0) left_in_order_.insert(from);
     } else if (!std::holds_alternative<Note>(effect)) {
+      if (const auto* failed = std::get_if<MemberFailed>(&effect)) {
+        situations_.note(GossipSituation::member_failed);
+        situations_.note(GossipSituation::running_member_failed, std::ranges::any_of(members_, [&](const auto& one) {
+                           return name(one.first) == failed->member.name();
+                         }));
+      }
       invariants_.observe(name(from), now, effect);
       told.push_back(std::to_string(now.ns / 1000000) + "ms " + name(from) + ": " + text_of_news(effect));
     }
@@ -163,6 +184,7 @@ void GossipPool::run_for(Duration time) {
     }
     Arrival arrival = queue_.extract(queue_.begin()).mapped();
     if (const Instant until = stalled_until(arrival.node); until > now) {
+      situations_.note(GossipSituation::message_stalled);
       // In the order in which they came, when it goes on.
       queue_.emplace(std::pair(until, ++order_), std::move(arrival));
       continue;
@@ -194,7 +216,7 @@ bool GossipPool::all_see(const std::string& expected) const {
 GossipPool GossipPool::of(std::size_t members, Draws draws) {
   GossipPool pool(std::move(draws));
   for (std::size_t i = 0; i < members; ++i) pool.start(i);
-  for (std::size_t i = 1; i < members; ++i) pool.join(i, 0);
+  for (std::size_t i = 1; i < members; ++i) pool.join_in_turn(i, 0);
   pool.run_for(5s);
   if (pool.all_see_the_truth()) pool.invariants_.calmed();
   return pool;
@@ -269,8 +291,9 @@ void GossipPool::act(const StartMember& started) {
   if (started.how != StartMember::How::from_snapshot) snapshots_.erase(i);
   const std::string written = '\n' + snapshots_[i];
   const bool knows_a_peer = !written.contains("\nleave") && std::ranges::any_of(members_, [&](const auto& one) {
-    const std::size_t last = written.rfind("alive: " + name(one.first));
-    return last != std::string::npos && written[last - 1] == '\n' &&
+    const std::size_t last = written.rfind("\nalive: " + name(one.first) + " ");
+    return last != std::string::npos &&
+           written.find("\nnot-alive: " + name(one.first) + "\n", last) == std::string::npos &&
            one.second->members().find(name(one.first))->status == MemberStatus::alive;
   });
   boot(i);
@@ -278,7 +301,8 @@ void GossipPool::act(const StartMember& started) {
   if (const auto other = another_up(i); other && started.how == StartMember::How::joining) join(i, *other);
   if (!knows_a_peer || !is_whole()) return;
   run_for(500ms);
-  if (judged(seen_alive_by(i) < 2, "VIEW"))
+  // The peer that it reaches may be about to leave, so the status does not matter.
+  if (judged(members_.contains(i) && members_.at(i)->members().size() < 2, "VIEW"))
     invariants_.fell("VIEW", name(i) + " does not rejoin the peers in its snapshot");
 }
 
@@ -301,6 +325,8 @@ void GossipPool::act(const ForceLeaveMember& leave) {
   const std::size_t by = leave.by % members_ever_;
   if (!members_.contains(by)) return;
   const std::string member = name(leave.member % members_ever_);
+  const core::gossip::Member* before = members_.at(by)->members().find(member);
+  situations_.note(GossipSituation::member_forced_out, before != nullptr && before->status == MemberStatus::failed);
   tell(by, ForceLeaveRequested{member, false});
   const core::gossip::Member* seen = members_.at(by)->members().find(member);
   if (seen != nullptr && seen->status == MemberStatus::failed)
@@ -319,7 +345,7 @@ void GossipPool::act(const SplitPool& split) {
   }
   disturb_all();
   groups_.clear();
-  for (std::size_t i = 0; i < members_ever_; ++i) groups_[i] = split.side >> i & 1 ? 1 : 0;
+  for (std::size_t i = 0; i < members_ever_; ++i) groups_[i] = (split.side & bit_of(i)) != 0 ? 1 : 0;
 }
 
 void GossipPool::act(const HealPool&) {
@@ -397,7 +423,7 @@ std::string GossipPool::settle() {
                                 return alone_.contains(one.first) || knows_all(one.first);
                               });
   for (std::size_t i = 0; i < members_ever_ && !all_are_sought; ++i)
-    if (const auto other = another_up(i); other && members_.contains(i) && !knows_all(i)) join(i, *other);
+    if (const auto other = another_up(i); other && members_.contains(i) && !knows_all(i)) join_in_turn(i, *other);
   for (int second = 0; second < 600 && !all_see_the_truth() && !invariants_.broken(); ++second) run_for(1s);
   if (!all_see_the_truth())
     invariants_.fell("VIEW", "the members still disagree ten minutes after the faults ended:\n" + views());

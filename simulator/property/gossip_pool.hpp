@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/gossip/gossip.hpp"
+#include "simulator/property/campaign.hpp"
 #include "simulator/property/draws.hpp"
 #include "simulator/property/gossip_invariants.hpp"
 #include "simulator/property/gossip_operations.hpp"
@@ -60,10 +61,15 @@ class GossipPool {
   /// True if every running member's view is `expected`.
   bool all_see(const std::string& expected) const;
   core::gossip::Gossip& at(std::size_t i) { return *members_.at(i); }
-  static std::string name(std::size_t i) { return std::string(1, static_cast<char>('a' + i)); }
+  /// "a" to "z", then "a1" to "z1", and so on.
+  static std::string name(std::size_t i) {
+    return static_cast<char>('a' + i % 26) + (i < 26 ? std::string() : std::to_string(i / 26));
+  }
   static core::Address address(std::size_t i) {
     return *core::Address::parse("127.0.0.1", static_cast<std::uint16_t>(i + 1));
   }
+
+  const Situations<GossipSituation>& situations() const { return situations_; }
 
   Links links;
   core::Instant now;
@@ -95,6 +101,7 @@ class GossipPool {
   void act(const LoseDatagrams& lose);
   void act(const StallMember& stall);
   std::optional<std::size_t> another_up(std::size_t than) const;
+  void join_in_turn(std::size_t i, std::size_t to);
   void disturb_all();
   bool sees_the_truth(std::size_t i) const;
   bool all_see_the_truth() const;
@@ -135,6 +142,7 @@ class GossipPool {
   std::map<End, End> peers_;
   std::uint64_t order_ = 0;
   std::uint64_t accepted_ = 1;
+  Situations<GossipSituation> situations_;
 };
 
 }  // namespace simulator::property

@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "simulator/rules/raft/steps/steps.hpp"
+
 namespace simulator::property {
 
 using namespace core::raft;
@@ -140,6 +142,8 @@ void RaftCluster::crash(std::size_t server, std::optional<bool> told) {
     node.disk.write(node.writes[i].persist);
     invariants_.check_disk(server, node.disk);
   }
+  situations_.note(RaftSituation::power_lost);
+  situations_.note(RaftSituation::write_lost, survive < node.writes.size());
   node.writes.clear();
   if (node.snapshot_write && draws_.chance(0.5)) node.disk.write(node.snapshot_write->meta);
   node.snapshot_write.reset();
@@ -153,6 +157,7 @@ void RaftCluster::crash(std::size_t server, std::optional<bool> told) {
 
 void RaftCluster::release() {
   end_holds();
+  situations_.note(RaftSituation::message_held, !held_.empty());
   for (Delivery& delivery : std::exchange(held_, {})) network_[{now_, ++sent_}] = std::move(delivery);
 }
 
@@ -195,6 +200,7 @@ void RaftCluster::handle(std::size_t server, const Event& event) {
     return invariants_.fell("CHECK", node.id + ": " + broken.what());
   }
   invariants_.observe(server, *node.raft, effects, disks_, std::holds_alternative<PeerUnreachable>(event));
+  if (options_.checks_steps && !invariants_.broken()) check_step(server, event, effects);
   if (options_.on_step && !invariants_.broken()) options_.on_step(*this, server, event, effects);
   const bool is_busy = options_.slowest_wake > 0ns && node.raft->has_more_to_commit();
   node.busy_until = is_busy ? now_ + draws_.between(0ns, options_.slowest_wake) : Instant{};
@@ -204,8 +210,38 @@ void RaftCluster::handle(std::size_t server, const Event& event) {
     take_snapshot(server);
 }
 
+void RaftCluster::check_step(std::size_t server, const Event& event, const Effects& effects) {
+  if (!step_rules_) step_rules_ = std::make_shared<raft_rules::StepRules>(nodes_.size());
+  if (const auto wrong =
+          step_rules_->check(server, now_, event, effects, *raft(server), disks(), invariants_.commits()))
+    invariants_.fell(wrong->invariant, wrong->what);
+}
+
+void RaftCluster::note_situations(std::size_t server, const Effect& effect) {
+  using enum RaftSituation;
+  if (const auto* persist = std::get_if<Persist>(&effect)) {
+    situations_.note(log_truncated, persist->truncate_from.has_value());
+    situations_.note(disk_stalled, nodes_[server].stalled_until > now_);
+  } else if (const auto* change = std::get_if<LeadershipChanged>(&effect); change && change->role == Role::leader) {
+    situations_.note(elections == 0 ? leader_elected : leader_replaced);
+  } else if (const auto* message = std::get_if<Send>(&effect)) {
+    situations_.note(leadership_transferred, std::holds_alternative<TimeoutNow>(message->message));
+  } else if (const auto* range = std::get_if<Committed>(&effect)) {
+    const Log& log = raft(server)->log();
+    for (Index index = std::max(range->first, log.first_index()); index <= range->last; index = index.next()) {
+      const Entry& entry = log.at(index);
+      situations_.note(command_committed, entry.kind == EntryKind::command);
+      situations_.note(membership_changed, entry.kind == EntryKind::configuration && entry.index > Index{1});
+    }
+  }
+  situations_.note(snapshot_installed, std::holds_alternative<SnapshotInstalled>(effect));
+  situations_.note(read_answered, std::holds_alternative<ReadReady>(effect));
+  situations_.note(read_refused, std::holds_alternative<ReadRefused>(effect));
+}
+
 void RaftCluster::carry_out(std::size_t server, const Effect& effect) {
   Node& node = nodes_[server];
+  note_situations(server, effect);
   if (const auto* message = std::get_if<Send>(&effect)) {
     send(server, *message);
   } else if (const auto* persist = std::get_if<Persist>(&effect)) {
@@ -280,6 +316,7 @@ void RaftCluster::snapshot_written(std::size_t server) {
   node.snapshot_write.reset();
   node.disk.write(done.meta);
   ++snapshots_taken;
+  situations_.note(RaftSituation::snapshot_taken, !done.received);
   handle(server, done.received ? Event(SnapshotStored{done.meta, ""}) : Event(SnapshotTaken{done.meta}));
 }
 
@@ -289,7 +326,10 @@ void RaftCluster::send(std::size_t from, const Send& send) {
   for (int copy = 0; copy < copies; ++copy) {
     const bool lost = draws_.chance(options_.loss);
     const Duration delay = draws_.between(options_.fastest_message, options_.slowest_message);
-    if (lost || cuts_.contains({from, to})) continue;
+    const bool is_cut = cuts_.contains({from, to});
+    situations_.note(is_cut ? RaftSituation::message_cut_off : RaftSituation::message_lost, lost || is_cut);
+    if (lost || is_cut) continue;
+    situations_.note(RaftSituation::message_duplicated, copy > 0);
     Instant due = now_ + delay;
     if (options_.in_order) {
       Instant& last = last_arrival_[{from, to}];

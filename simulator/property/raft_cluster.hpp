@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -12,10 +13,15 @@
 #include <vector>
 
 #include "core/raft/raft.hpp"
+#include "simulator/property/campaign.hpp"
 #include "simulator/property/draws.hpp"
 #include "simulator/property/raft_disk.hpp"
 #include "simulator/property/raft_invariants.hpp"
 #include "simulator/property/raft_operations.hpp"
+
+namespace simulator::raft_rules {
+class StepRules;
+}
 
 namespace simulator::property {
 
@@ -52,6 +58,9 @@ struct RaftOptions {
   core::raft::Raft::Config limits{};  // the settings that the fields above do not replace
   /// Called after each step in which the invariants held, before its effects are carried out.
   std::function<void(RaftCluster&, std::size_t server, const core::raft::Event&, const core::raft::Effects&)> on_step{};
+  /// Also checks each vote, acknowledgement, commit and read, as `nomad-sim raft` does. Those rules assume that every
+  /// message comes from a real server, so leave this off if the test makes up messages.
+  bool checks_steps = false;
 
   static RaftOptions drawn(std::uint64_t seed, std::size_t servers);
   /// No faults and no proposals but those of the operations.
@@ -68,7 +77,7 @@ class RaftCluster {
   RaftCluster(const RaftCluster&) = delete;
   RaftCluster& operator=(const RaftCluster&) = delete;
 
-  /// One operation after the other, each followed by nothing: time passes in Pass alone.
+  /// One operation after the other, each followed by nothing: time passes only in Pass, MarkLeader and Await.
   void apply(const RaftOperation& operation);
   void apply(const RaftOperations& operations);
   /// Runs to the end: the faulty time, then healing. Empty, or the first invariant that fell and how.
@@ -117,6 +126,7 @@ class RaftCluster {
   RaftDisks disks() const { return RaftDisks(disks_); }
 
   // What happened, so that a run that proves nothing shows.
+  const Situations<RaftSituation>& situations() const { return situations_; }
   std::size_t elections = 0;
   std::size_t truncations = 0;
   std::size_t crashes = 0;
@@ -179,6 +189,17 @@ class RaftCluster {
   void act(const ChangeMember& change);
   void act(const TakeSnapshot& take);
   void act(const Read& read);
+  void act(const MarkLeader&);
+  void act(const Await& await);
+  void act(const ProposeTo& given);
+  void act(const TransferTo& transfer);
+  void act(const StallDisk& stall);
+  void act(const Disconnect& ends);
+  void act(const Hold& link);
+  void act(const EndHolds& end);
+  std::size_t resolve(std::size_t server) const;
+  void check_step(std::size_t server, const core::raft::Event& event, const core::raft::Effects& effects);
+  void note_situations(std::size_t server, const core::raft::Effect& effect);
 
   RaftOptions options_;
   Draws draws_;
@@ -197,6 +218,9 @@ class RaftCluster {
   core::Instant next_read_ = core::Instant::never();
   std::uint64_t last_read_ = 0;
   std::uint64_t proposals_ = 0;
+  std::size_t marked_ = 0;
+  std::shared_ptr<raft_rules::StepRules> step_rules_;  // with `checks_steps`; shared, because the type is incomplete
+  Situations<RaftSituation> situations_;
 };
 
 }  // namespace simulator::property

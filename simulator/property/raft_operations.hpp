@@ -14,6 +14,11 @@
 
 namespace simulator::property {
 
+/// As a server's number: the server that leads when the operation is applied, or else the marked one.
+inline constexpr std::size_t current_leader = (std::size_t{1} << 20) - 1;
+/// As a server's number: the server of the last MarkLeader, or at first server 0. `marked_server + 1` is the next one.
+inline constexpr std::size_t marked_server = std::size_t{1} << 20;
+
 /// Time passes: messages arrive, disks answer, timers fire.
 struct Pass {
   core::Duration time{};
@@ -60,8 +65,46 @@ struct Read {
   std::size_t server = 0;
 };
 
-using RaftOperation = std::variant<Pass, Propose, LosePower, Restart, Cut, Isolate, HealNetwork, Transfer, ChangeMember,
-                                   TakeSnapshot, Read>;
+/// Time passes until there is a leader, for at most three timeouts. That server becomes the `marked_server`.
+struct MarkLeader {};
+/// Time passes until the very event after which this is true of the server, for at most three timeouts.
+struct Await {
+  enum class Until : std::uint8_t { leads, another_leads, campaigns, commits_in_term, commits_all };
+  Until until = Until::leads;
+  std::size_t server = 0;
+};
+/// A client gives the server one command of this size, whether it leads or not.
+struct ProposeTo {
+  std::size_t server = 0;
+  std::size_t bytes = 1;
+};
+struct TransferTo {
+  std::size_t from = 0;
+  std::size_t to = 0;
+};
+/// No new write of the server completes for this long.
+struct StallDisk {
+  std::size_t server = 0;
+  core::Duration time{};
+};
+/// Both servers are told that their connection has closed.
+struct Disconnect {
+  std::size_t one = 0;
+  std::size_t other = 0;
+};
+/// Messages from one to the other are set aside.
+struct Hold {
+  std::size_t from = 0;
+  std::size_t to = 0;
+};
+/// New messages pass again. Those that were set aside arrive now, or stay for a later EndHolds.
+struct EndHolds {
+  bool delivers = true;
+};
+
+using RaftOperation =
+    std::variant<Pass, Propose, LosePower, Restart, Cut, Isolate, HealNetwork, Transfer, ChangeMember, TakeSnapshot,
+                 Read, MarkLeader, Await, ProposeTo, TransferTo, StallDisk, Disconnect, Hold, EndHolds>;
 using RaftOperations = std::vector<RaftOperation>;
 
 /// "n2 loses power"

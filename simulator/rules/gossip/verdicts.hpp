@@ -2,6 +2,7 @@
 // the time limits of its gossip profile, and these functions compare that with what a member believes or sends.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -54,7 +55,7 @@ inline std::optional<std::string> check_departure(const Belief& belief, Departur
 
 /// RATE: a member queues a few joins and leaves for each member, and never many.
 inline std::optional<std::string> check_intents(const std::string& name, const core::gossip::Gossip& gossip) {
-  constexpr std::size_t max_intents = 120;
+  const std::size_t max_intents = std::max<std::size_t>(120, 3 * gossip.members().size());
   if (gossip.intents_told() <= max_intents) return std::nullopt;
   return name + " has " + std::to_string(gossip.intents_told()) + " intents queued for broadcast";
 }

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include "simulator/property/raft_mix.hpp"
+
 namespace simulator::worlds {
 namespace {
 
@@ -10,27 +12,6 @@ namespace raft = core::raft;
 
 std::string story_line(core::Instant at, const std::string& text) {
   return fmt::format("{:8.3f}s  {}\n", static_cast<double>(at.ns) / 1e9, text);
-}
-
-// Limits that are low enough for short histories to reach them.
-raft::Raft::Config draw_raft_limits(io_sim::Stream& setup, std::string& text) {
-  raft::Raft::Config limits;
-  const auto lower = [&](const char* name, auto& limit, std::uint64_t low) {
-    if (!setup.chance(0.3)) return;
-    limit = low;
-    text += fmt::format(", {}={}", name, low);
-  };
-  lower("max_append_bytes", limits.max_append_bytes, 140);
-  lower("max_inflight_bytes", limits.max_inflight_bytes, 280);
-  lower("max_uncommitted_bytes", limits.max_uncommitted_bytes, 1400);
-  lower("max_payload_bytes", limits.max_payload_bytes, 200);
-  lower("max_commit_entries", limits.max_commit_entries, 2);
-  lower("max_commit_bytes", limits.max_commit_bytes, 140);
-  lower("max_trailing_bytes", limits.max_trailing_bytes, 140);
-  lower("max_held_log_bytes", limits.max_held_log_bytes, 500);
-  lower("snapshot_bytes_per_second", limits.snapshot_bytes_per_second, 50);
-  lower("max_pending_reads", limits.max_pending_reads, 2);
-  return limits;
 }
 
 }  // namespace
@@ -42,29 +23,15 @@ RaftBench::RaftBench(io_sim::Stream setup, Detail detail)
       cluster_(draw_options(setup)) {}
 
 property::RaftOptions RaftBench::draw_options(io_sim::Stream& setup) {
-  property::RaftOptions options = property::RaftOptions::quiet(servers_);
-  options.seed = setup.seed();
-  if (setup.chance(0.3)) options.voters -= setup.below(servers_);
-  options.loss = pick(setup, {0.0, 0.0, 0.02, 0.15});
-  options.duplicates = pick(setup, {0.0, 0.0, 0.1});
-  options.in_order = !setup.chance(0.4);
-  options.slowest_message = pick(setup, {1ms, 20ms, 20ms, 150ms});
-  options.slowest_disk = pick(setup, {1ms, 20ms, 20ms, 250ms});
-  options.groups_syncs = setup.chance(0.5);
-  options.slowest_wake = pick(setup, {0ms, 5ms});
-  options.snapshot_failures = pick(setup, {0.0, 0.3});
-  options.between_proposals = pick(setup, {0ms, 0ms, 400ms});
-  options.between_reads = pick(setup, {0ms, 200ms, 50ms});
-  options.max_append_entries = pick<std::size_t>(setup, {256, 16, 3, 1});
-  options.max_inflight = pick<std::size_t>(setup, {8, 2, 1});
-  options.snapshot_every = pick<std::uint64_t>(setup, {0, 0, 1, 7, 60});
-  options.trailing_logs = pick<std::uint64_t>(setup, {0, 3, 40});
+  const std::uint64_t seed = setup.seed();
+  property::RaftOptions options = property::draw_raft_options(setup, servers_);
+  options.seed = seed;
   std::string text = fmt::format(
       "{} servers, {} voters; loss {}, messages up to {} ms, writes up to {} ms, snapshot_every={}, "
       "max_append_entries={}",
       servers_, options.voters, options.loss, options.slowest_message / 1ms, options.slowest_disk / 1ms,
       options.snapshot_every, options.max_append_entries);
-  options.limits = draw_raft_limits(setup, text);
+  options.limits = property::draw_raft_limits(setup, text);
   if (detail_ != Detail::nothing) out_.story = story_line({}, text);
   options.on_step = [this](auto&&... step) { judge(step...); };
   return options;

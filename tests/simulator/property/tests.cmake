@@ -1,4 +1,5 @@
-nomad_test(tests_simulator_property simulator/property LINK simulator_generators)
+nomad_test(tests_simulator_property simulator/property LINK simulator_generators simulator_mutants)
+nomad_bench(tests_simulator_property)
 set(examples ${PROJECT_SOURCE_DIR}/simulator/property/examples)
 target_sources(tests_simulator_property PRIVATE ${examples}/election_property.cpp ${examples}/log_property.cpp
   ${examples}/gossip_property.cpp)
