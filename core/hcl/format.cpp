@@ -88,6 +88,7 @@ bool is_sign(const Piece* before) {
 }
 
 bool is_of_string(const Piece& left, const Piece& right) {
+  if (left.role == Role::template_end && right.role == Role::template_begin) return true;  // "${a}${b}"
   return left.role == Role::literal || left.is(TokenKind::quote) || left.is(TokenKind::heredoc) ||
          right.role == Role::literal || right.role == Role::quote_end || right.role == Role::heredoc_end;
 }

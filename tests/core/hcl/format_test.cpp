@@ -26,6 +26,8 @@ TEST(Format, LaysTextsOutAsNomadDoes) {
       {"x=[1,2 , 3]\ny={a=1}\nz={}\n", "x = [1, 2, 3]\ny = { a = 1 }\nz = {}\n"},
       {"x=max( 1,-2 )\ny=1 -2\nz=! a\n", "x = max(1, -2)\ny = 1 - 2\nz = !a\n"},
       {"x=\"${ a.b [0] }-${c}\"\n", "x = \"${a.b[0]}-${c}\"\n"},
+      {"x=\"${a}${ b }%{ if c }${d}%{ endif }\"\n", "x = \"${a}${b}%{if c}${d}%{endif}\"\n"},
+      {"x=<<E\n${a}${b}\nE\n", "x = <<E\n${a}${b}\nE\n"},
       {"x=[for a in [1]:a]\n", "x = [for a in [1] : a]\n"},
       {"a {\nx=<<EOF\n  text  =  kept\n ${ b }\n  EOF\ny=1\n}\n",
        "a {\n  x = <<EOF\n  text  =  kept\n ${b}\n  EOF\n  y = 1\n}\n"},
