@@ -5,6 +5,7 @@
 
 #include "agent/cli/cluster/commands.hpp"
 #include "agent/cli/families/families.hpp"
+#include "agent/cli/ingress/commands.hpp"
 #include "agent/cli/volumes/commands.hpp"
 
 namespace agent::cli {
@@ -31,7 +32,8 @@ constexpr std::span<const Command> (*families[])() = {acl_family,
                                                       volumes::volume_family,
                                                       enterprise_family,
                                                       connection_family,
-                                                      cluster::cluster_family};
+                                                      cluster::cluster_family,
+                                                      ingress::ingress_family};
 
 std::string_view first_word(const Command& command) { return command.name.substr(0, command.name.find(' ')); }
 

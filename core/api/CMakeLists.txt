@@ -16,7 +16,7 @@ target_sources(core_api
     overview/activity.cpp overview/caller.cpp overview/job_health.cpp overview/overview.cpp overview/topology.cpp
     overview/alloc_problems.cpp overview/client_findings.cpp overview/cluster_facts.cpp overview/deployment_problems.cpp overview/placement_causes.cpp overview/problem.cpp
     overview/machine_problems.cpp overview/root_causes.cpp overview/task_causes.cpp overview/unplaced.cpp overview/waits.cpp
-    overview/instances.cpp overview/member_problems.cpp overview/stalls.cpp
+    overview/ingress_problems.cpp overview/instances.cpp overview/member_problems.cpp overview/stalls.cpp
     overview/line_problems.cpp overview/problem_scan.cpp overview/run_problems.cpp overview/service_causes.cpp overview/spec_causes.cpp overview/tested_causes.cpp overview/volume_causes.cpp
     plans/drain_effects.cpp plans/drain_forecast.cpp plans/drain_plan.cpp plans/forecast.cpp plans/job_change.cpp plans/jobs_plan.cpp
     search/filter.cpp search/filter_parse.cpp search/filter_value.cpp search/fuzzy_search.cpp search/row_order.cpp search/search.cpp
@@ -34,7 +34,7 @@ target_sources(core_api
     overview/activity.hpp overview/causes.hpp overview/job_health.hpp overview/routes.hpp
     overview/alloc_problems.hpp overview/client_findings.hpp overview/cluster_facts.hpp overview/deployment_problems.hpp overview/machine_problems.hpp overview/problem.hpp overview/problem_scan.hpp overview/root_causes.hpp overview/run_problems.hpp overview/tested_causes.hpp overview/unplaced.hpp overview/waits.hpp
     plans/drain_effects.hpp plans/drain_forecast.hpp plans/forecast.hpp plans/job_change.hpp plans/jobs_plan.hpp plans/routes.hpp
-    overview/line_problems.hpp overview/member_problems.hpp overview/stalls.hpp
+    overview/ingress_problems.hpp overview/line_problems.hpp overview/member_problems.hpp overview/stalls.hpp
     search/filter.hpp search/filter_expression.hpp search/filter_value.hpp search/row_filter.hpp search/row_order.hpp
     variables/variable_access.hpp variables/variable_shape.hpp)
 target_sources(core_api PRIVATE cluster/gossip_keyring.cpp cluster/joining.cpp cluster/leaving.cpp cluster/routes.cpp

@@ -99,6 +99,14 @@ inline constexpr ProblemKindRow rows[] = {
     {"dependency-failed", "Dependency failed", critical},
     {"dependency-missing", "Dependency is missing", warning, "Submit the other job, or correct the dependency block."},
 
+    // HTTPS by host name
+    {"host-invalid", "Host name cannot be routed", critical},
+    {"host-taken", "Host name is taken", critical},
+    {"host-unserved", "Host name has no instance", warning},
+    {"host-certificate", "Certificate is not issued", critical},
+    {"ingress-disabled", "Ingress is not running", warning},
+    {"ingress-package", "Ingress lacks a package", critical},
+
     // Machines, as the servers see them
     {"node-down", "Node is down", critical, "", R"(Node "{0}" stopped sending heartbeats. {1})"},
     {"node-disconnected", "Node is disconnected", warning, "", R"(Node "{0}" stopped sending heartbeats. {1})"},

@@ -19,6 +19,7 @@
 #include "core/api/jobs/server_fields.hpp"
 #include "core/api/jobs/spec.hpp"
 #include "core/api/namespaces/namespaces.hpp"
+#include "core/api/overview/ingress_problems.hpp"
 #include "core/api/plans/jobs_plan.hpp"
 #include "core/api/routes.hpp"
 #include "core/api/shapes.hpp"
@@ -164,6 +165,7 @@ std::expected<Intake, Outcome> checked_job(const Call& call, json::object& body,
   auto warnings = admit_job(call, *job);
   if (!warnings) return std::unexpected(std::move(warnings.error()));
   advise_on_job(call.state(), *job, *warnings);
+  warn_of_hosts(call, *job, *warnings);
   if (!missing.empty()) warnings->push_back("this token cannot run the job, which needs " + missing);
   if (const std::string why = refusal_of_dependencies(call, *job); !why.empty())
     return std::unexpected(failure(400, why));

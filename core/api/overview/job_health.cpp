@@ -9,6 +9,7 @@
 #include "core/api/overview/alloc_problems.hpp"
 #include "core/api/overview/client_findings.hpp"
 #include "core/api/overview/deployment_problems.hpp"
+#include "core/api/overview/ingress_problems.hpp"
 #include "core/api/overview/line_problems.hpp"
 #include "core/api/overview/run_problems.hpp"
 #include "core/api/overview/stalls.hpp"
@@ -415,6 +416,7 @@ JobHealth judge_job(const Call& call, const model::Job& job, ClusterFacts& clust
   if (job.stop) return {.health = "stopped", .label = "stopped"};
   JobHealth out = has_children(job) ? parent_health(call, job, cluster) : Diagnosis(call, job, cluster).run(detail);
   if (const auto gate = state::gate_of(call.state(), job)) take_gate(call, cluster, job, *gate, out);
+  add_ingress_problems(call, job, out);
   if (!state::is_held(call.state(), job)) return out;
   out.label = out.health = "held";
   out.problems.push_back(

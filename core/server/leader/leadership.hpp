@@ -19,6 +19,7 @@
 #include "core/server/leader/duty.hpp"
 #include "core/server/leader/gates/gates.hpp"
 #include "core/server/leader/handover_watch.hpp"
+#include "core/server/leader/ingress/ingress.hpp"
 #include "core/server/leader/keyring.hpp"
 #include "core/server/leader/launches.hpp"
 #include "core/server/leader/nodes.hpp"
@@ -116,7 +117,7 @@ using UnresponsiveNodes = Nodes;  // for programs of release 0.5.0
 class Leadership
     : public DutyList<Restoring, Nodes, PeerSet, Drains, HandoverWatch, Deployments, Launches, Collection, Keyring,
                       Certificates, VariableLocks, Replication, CsiClaims, RollingRestarts, Rebalancing, Gates,
-                      ServerAddresses, ServerHints, GossipKeyring, Scheduling, OwedEvaluations> {
+                      ServerAddresses, ServerHints, GossipKeyring, Ingress, Scheduling, OwedEvaluations> {
  public:
   using DutyList::DutyList;
 

@@ -1,0 +1,10 @@
+# `nomad ingress`, and the files of the job that it runs.
+target_sources(agent_cli PRIVATE commands.cpp PUBLIC FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR} FILES commands.hpp)
+set(rows "")
+foreach(name IN ITEMS ingress.nomad haproxy.tpl proxy.sh order.sh)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${name})
+  file(READ ${name} text)
+  string(APPEND rows "{\"${name}\", R\"file(${text})file\"},\n")
+endforeach()
+file(CONFIGURE OUTPUT ingress_files.inc CONTENT "@rows@" @ONLY)
+target_include_directories(agent_cli PRIVATE ${CMAKE_CURRENT_BINARY_DIR})
