@@ -1,9 +1,11 @@
 #include "core/server/leader/garbage.hpp"
 
+#include <map>
 #include <set>
 #include <string>
 #include <utility>
 
+#include "core/model/killed_tasks.hpp"
 #include "core/scheduler/disconnect.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/reschedule.hpp"
@@ -14,6 +16,8 @@
 
 namespace core::server {
 namespace {
+
+constexpr Duration crash_retention = 72h;  // a weekend
 
 /// Returns the cutoff time for objects of this age.
 WallTime before(WallTime now, Duration age) { return WallTime{now.unix_ns - age.count()}; }
@@ -158,9 +162,25 @@ class Collector {
     return before(now_, model::job_type(job_type) == model::JobType::batch ? config_.batch_evals : config_.evals);
   }
 
+  /// Whether the allocation has the last crash of its group, which is kept for its logs.
+  bool is_remembered_crash(const model::Allocation& alloc) {
+    const auto crash = model::last_crash(alloc);
+    if (!crash || *crash < before(now_, crash_retention) || state_.node(alloc.node_id) == nullptr) return false;
+    const auto [of_job, is_new] = last_crashes_.try_emplace(state::job_key(alloc.namespace_, alloc.job_id));
+    auto& by_group = of_job->second;
+    if (is_new)
+      state_.allocs_of_job(alloc.namespace_, alloc.job_id, [&](const state::Ref<model::Allocation>& other) {
+        if (const auto time = model::last_crash(*other))
+          by_group[other->task_group] = std::max(by_group[other->task_group], std::pair(*time, other->id));
+        return true;
+      });
+    return by_group[alloc.task_group].second == alloc.id;
+  }
+
   /// Adds the allocation to the deletion list and returns true if it can be garbage collected.
   bool take(const model::Allocation& alloc, const model::Job* job, WallTime until) {
     if (!is_old(alloc, job, until) || is_needed(state_, alloc, job)) return false;
+    if (job != nullptr && config_.evals != at_once.evals && is_remembered_crash(alloc)) return false;
     // A run keeps its result when it is stopped afterwards.
     if (job != nullptr && job->stop && job->runs_to_completion() && is_awaited(*job)) return false;
     out_.alloc_ids.push_back(alloc.id);
@@ -222,6 +242,7 @@ class Collector {
   const GarbageConfig& config_;
   std::set<std::string> awaited_;
   std::set<std::string> taken_;  // evaluations and allocations collected with their job
+  std::map<std::string, std::map<std::string, std::pair<WallTime, std::string>>> last_crashes_;  // by job and group
   state::DeleteEvals out_;
 };
 
