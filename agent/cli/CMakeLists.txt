@@ -7,7 +7,7 @@ target_sources(agent_cli
     acl/acl_token_commands.cpp acl/login.cpp acl/redirect.cpp
     agent/agent_check.cpp agent/config_validate.cpp agent/monitor_export.cpp agent/server_commands.cpp agent/server_format.cpp agent/ui.cpp
     allocs/alloc_checks.cpp allocs/alloc_commands.cpp allocs/alloc_exec.cpp allocs/alloc_format.cpp allocs/serving_format.cpp allocs/alloc_fs.cpp allocs/alloc_tell.cpp
-    allocs/log_reader.cpp jobs/job_logs.cpp allocs/tail.cpp allocs/task_session.cpp allocs/terminal.cpp
+    allocs/log_reader.cpp allocs/port_forward.cpp jobs/job_logs.cpp allocs/tail.cpp allocs/task_session.cpp allocs/terminal.cpp
     families/acl.cpp families/agent.cpp families/alloc.cpp families/deployment.cpp families/enterprise.cpp families/eval.cpp families/general.cpp
     families/job.cpp families/namespace.cpp families/node.cpp families/operator.cpp families/queue.cpp families/scaling.cpp families/server.cpp families/service.cpp
     families/setup.cpp families/system.cpp families/tls.cpp families/var.cpp

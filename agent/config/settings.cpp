@@ -270,7 +270,7 @@ constexpr Setting rows[] = {
      "URL that the leader requests once a minute, while it looks for problems and the webhook works."},
     {"telemetry.publish_node_metrics", "Publishes resource usage metrics for the client's host."},
     {"telemetry.publish_allocation_metrics", "Publishes resource usage metrics for each running task."},
-    {"client.disable_remote_exec", "Disables `nomad alloc exec` and job actions."},
+    {"client.disable_remote_exec", "Disables `nomad alloc exec`, `alloc port-forward`, `job exec` and job actions."},
     {"client.nomad_service_discovery", "Allows this client to run jobs with services that use the `nomad` provider."},
     {"client.cni_path",
      "Directories of CNI plugins, separated by colons. With the default value, the client also searches `/usr/lib/cni` "

@@ -7,7 +7,7 @@ target_sources(core_api
     agent/agent.cpp agent/events.cpp agent/inspection.cpp agent/metric_labels.cpp agent/metrics.cpp agent/schedulers.cpp agent/ui.cpp
     allocs/alloc_health.cpp allocs/allocs.cpp allocs/client_fs.cpp allocs/client_tasks.cpp allocs/content_type.cpp allocs/identities.cpp allocs/task_events.cpp
     history/history.cpp
-    jobs/deployments.cpp jobs/evals.cpp jobs/evals_delete.cpp jobs/job_actions.cpp jobs/job_source.cpp jobs/job_statuses.cpp jobs/job_versions.cpp
+    jobs/deployments.cpp jobs/evals.cpp jobs/evals_delete.cpp jobs/job_actions.cpp jobs/job_exec.cpp jobs/job_source.cpp jobs/job_statuses.cpp jobs/job_versions.cpp
     jobs/equivalent_job.cpp jobs/gateway_entries.cpp jobs/job_advice.cpp jobs/job_gates.cpp jobs/job_holds.cpp jobs/job_text.cpp jobs/last_known.cpp jobs/payload.cpp
     jobs/jobs.cpp jobs/jobs_change.cpp jobs/jobs_launch.cpp jobs/jobs_write.cpp jobs/parsed_job.cpp jobs/scaling.cpp jobs/services.cpp jobs/short_name_facts.cpp jobs/spec.cpp
     namespaces/authority.cpp namespaces/namespaces.cpp namespaces/other_regions.cpp

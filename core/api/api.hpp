@@ -340,6 +340,9 @@ struct TalkToTask {
   std::vector<std::string> command;
   bool tty = false;
   std::string refusal;  // why nobody will talk, where that is known already
+  /// If set, the websocket is connected to this port of the allocation, and no command runs.
+  std::string address{};
+  std::uint16_t port = 0;
 };
 /// Two readings of one thing's counters: shares are of the time between them.
 template <class Measured>

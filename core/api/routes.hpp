@@ -34,6 +34,7 @@ Outcome job_evaluate(Call& call);
 Outcome job_revert(Call& call);
 Outcome job_stable(Call& call);
 Outcome job_retry(Call& call);
+Outcome job_exec(Call& call);
 Outcome job_tag(Call& call);
 Outcome job_untag(Call& call);
 
@@ -112,6 +113,7 @@ Outcome client_pause(Call& call);
 Outcome client_collect(Call& call);
 Outcome client_collect_alloc(Call& call);
 Outcome client_exec(Call& call);
+Outcome client_port_forward(Call& call);
 /// Lets the caller talk to a command in a task of the allocation `call.id`.
 Outcome talk_to(Call& call, TalkToTask what);
 

@@ -1,6 +1,7 @@
 #include "core/scheduler/batch_work.hpp"
 
 #include "core/model/killed_tasks.hpp"
+#include "core/model/one_off.hpp"
 #include "core/model/run_result.hpp"
 #include "core/scheduler/disconnect.hpp"
 #include "core/scheduler/job_diff.hpp"
@@ -44,6 +45,7 @@ bool has_outlived_drain(const model::Allocation& alloc, const model::Node& node)
 
 bool is_work_done(const model::Allocation& alloc, const model::Job& job) {
   if (is_older(alloc, job)) return false;
+  if (model::is_one_off(job) && alloc.client_terminal()) return true;
   if (alloc.server_terminal() && stop_reason(alloc) == StopReason::drained) return true;
   return alloc.client_status == model::ClientStatus::complete && !was_interrupted(alloc);
 }

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/one_off.hpp"
 #include "core/state/apply.hpp"
 #include "core/state/spec.hpp"
 
@@ -172,6 +173,7 @@ bool Apply::pass_to_gate(const RegisterJob& command, const Ref<model::Job>& befo
 }
 
 void Apply::begin_wait(const model::Job& job, const std::string& eval_id, bool skips_dependencies) {
+  if (model::is_one_off(job)) return;
   model::JobGate gate;
   gate.max_concurrent = inherited_limit(tables_, job);
   if (job.dependencies && !skips_dependencies)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/model/one_off.hpp"
 #include "core/model/run_result.hpp"
 #include "core/state/apply.hpp"
 
@@ -67,7 +68,7 @@ Ref<model::RunHistory> run_history(const State& state, const model::Job& parent)
 void Apply::record_run_if_finished(const std::string& key) {
   if (!keeps_history_) return;
   const auto* const row = tables_.rows<Jobs>().find(key);
-  if (row == nullptr || row->value->parent_id.empty()) return;
+  if (row == nullptr || row->value->parent_id.empty() || model::is_one_off(*row->value)) return;
   const model::Job& child = *row->value;
   // Garbage collection removes the allocations that a result is made of.
   if (base::holds_alternative<DeleteEvals>(*command_) && child.modify_index != index_) return;
@@ -84,7 +85,7 @@ void Apply::record_run_if_finished(const std::string& key) {
 void Apply::record_purge(const model::Job& job) {
   if (!keeps_history_) return;
   if (const std::string key = Jobs::key(job); tables_.rows<RunHistories>().contains(key)) erase_row<RunHistories>(key);
-  if (!base::holds_alternative<DeregisterJob>(*command_)) return;
+  if (!base::holds_alternative<DeregisterJob>(*command_) || model::is_one_off(job)) return;
   // Scripts purge their finished dispatches, which would displace all other changes.
   const bool is_run = !job.parent_id.empty() && !job.is_periodic();
   if (is_run && (recorded_run(tables_, job) != nullptr || finished_run(tables_, job))) return;

@@ -5,6 +5,7 @@
 
 #include "core/describe/compare.hpp"
 #include "core/model/host_ports.hpp"
+#include "core/model/one_off.hpp"
 #include "core/model/serving.hpp"
 #include "core/model/task_findings.hpp"
 #include "core/model/volume_use.hpp"
@@ -246,6 +247,7 @@ void Shortlists::change(const Ref<model::Job>& before, const Ref<model::Job>& af
   const std::string key = Jobs::key(after != nullptr ? *after : *before);
   relist(per_node_jobs_, key, before, after, [](const model::Job& job) { return job.is_per_node(); });
   relist(periodic_jobs_, key, before, after, [](const model::Job& job) { return job.is_periodic(); });
+  relist(one_off_jobs_, key, before, after, model::is_one_off);
   relist(csi_plugin_jobs_, key, before, after, model::runs_csi_plugin);
   if (before != nullptr) {
     scaled_jobs_.erase(key);

@@ -74,6 +74,7 @@ class Shortlists {
   /// System and sysbatch jobs.
   const List<model::Job>& per_node_jobs() const { return per_node_jobs_; }
   const List<model::Job>& periodic_jobs() const { return periodic_jobs_; }
+  const List<model::Job>& one_off_jobs() const { return one_off_jobs_; }
   const List<model::Job>& csi_plugin_jobs() const { return csi_plugin_jobs_; }
   const List<model::Node>& csi_plugin_nodes() const { return csi_plugin_nodes_; }
   /// The keys of jobs with a scaling policy, including cold ones.
@@ -133,6 +134,7 @@ class Shortlists {
   List<model::Evaluation> retry_evals_;
   List<model::Job> per_node_jobs_;
   List<model::Job> periodic_jobs_;
+  List<model::Job> one_off_jobs_;
   List<model::Job> csi_plugin_jobs_;
   List<model::Node> csi_plugin_nodes_;
   Keys scaled_jobs_;

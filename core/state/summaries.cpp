@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "core/describe/compare.hpp"
+#include "core/model/one_off.hpp"
 #include "core/state/apply.hpp"
 #include "core/state/watch.hpp"
 
@@ -104,7 +105,7 @@ void Apply::count_queued(const model::Evaluation& eval) {
 
 void Apply::count_child(const model::Job& child, std::optional<model::JobStatus> from,
                         std::optional<model::JobStatus> to) {
-  if (child.parent_id.empty()) return;
+  if (child.parent_id.empty() || model::is_one_off(child)) return;
   model::JobSummary* parent = summary_of(job_key(child.namespace_, child.parent_id));
   if (parent == nullptr) return;
   if (!parent->children) parent->children.emplace();

@@ -1,5 +1,5 @@
 // Exec sessions: commands that an operator runs inside a task, with or without a terminal. Input and output are
-// streamed until the command exits. The caller assigns the session ID.
+// streamed until the command exits. The caller assigns the session ID. A forwarded TCP connection is a session, too.
 #pragma once
 
 #include <cstdint>
@@ -25,12 +25,17 @@ struct OpenSession {
   std::map<std::string, std::string> env;
   std::string user;
   bool tty = false;
+  /// If set, no command runs. The session is a TCP connection from the host to this IP address and port. It ends when
+  /// both directions are closed, or with an error.
+  std::string address{};
+  std::uint16_t port = 0;
 };
 /// Event: output of the command. With a terminal, stdout and stderr are merged.
 struct SessionOutput {
   SessionId session;
   std::string bytes;
   bool is_error = false;
+  bool ends = false;  // a connection's peer sends no more; `bytes` is empty
 };
 struct SessionEnded {
   SessionId session;
@@ -54,8 +59,8 @@ struct CloseSession {
   SessionId session;
 };
 
-BOOST_DESCRIBE_STRUCT(OpenSession, (), (session, inside, argv, env, user, tty))
-BOOST_DESCRIBE_STRUCT(SessionOutput, (), (session, bytes, is_error))
+BOOST_DESCRIBE_STRUCT(OpenSession, (), (session, inside, argv, env, user, tty, address, port))
+BOOST_DESCRIBE_STRUCT(SessionOutput, (), (session, bytes, is_error, ends))
 BOOST_DESCRIBE_STRUCT(SessionEnded, (), (session, exit_code, error))
 BOOST_DESCRIBE_STRUCT(SendToSession, (), (session, bytes, ends))
 BOOST_DESCRIBE_STRUCT(ResizeSession, (), (session, rows, columns))

@@ -1,10 +1,20 @@
 #include "io-sim/host/sessions.hpp"
 
+#include <algorithm>
+
 namespace io_sim {
 
 namespace world = core::world;
 
 void Sessions::on(const world::OpenSession& open) {
+  // A task echoes what it receives on a forwarded connection.
+  if (!open.address.empty()) {
+    const bool is_accepted = std::ranges::any_of(
+        tasks_.all(), [&](const auto& entry) { return entry.second.listens(link_.now(), open.port); });
+    if (!is_accepted) return link_.tell(world::SessionEnded{open.session, 0, "connect: connection refused"});
+    open_[open.session] = {.copies_input = true};
+    return;
+  }
   const HostTask* const task = tasks_.running(open.inside);
   if (task == nullptr) return link_.tell(world::SessionEnded{open.session, 0, "the task is not running"});
   const CommandResult& command = open_[open.session] = run_command(open.argv, task->is_healthy(link_.now()));

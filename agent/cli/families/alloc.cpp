@@ -7,6 +7,7 @@ int alloc_checks(Call& call);
 int alloc_exec(Call& call);
 int alloc_fs(Call& call);
 int alloc_logs(Call& call);
+int alloc_port_forward(Call& call);
 int alloc_restart(Call& call);
 int alloc_signal(Call& call);
 int alloc_status(Call& call);
@@ -43,6 +44,14 @@ constexpr Command alloc_commands[] = {
              "one task.",
      .run = alloc_logs,
      .aliases = "logs"},
+    {.name = "alloc port-forward",
+     .arguments = "[options] <allocation> [<local port>:]<port>",
+     .synopsis = "Forward a local port to a port of an allocation",
+     .help = "Listens on a local TCP port, and forwards each connection through the agent, until it is interrupted.\n"
+             "The port is a label or a number from the group's network block. The local port defaults to the number\n"
+             "that the task listens on; 0 picks a free one.",
+     .run = alloc_port_forward,
+     .examples = "nomad alloc port-forward -service db\nnomad alloc port-forward 5f9bfa94 15432:db"},
     {.name = "alloc pause",
      .arguments = "[options] <allocation> [<task>]",
      .synopsis = "Override the schedule of a task (Nomad Enterprise)",

@@ -11,6 +11,7 @@ int job_eval(Call& call);
 int job_history(Call& call);
 int job_init(Call& call);
 int job_inspect(Call& call);
+int job_exec(Call& call);
 int job_logs(Call& call);
 int job_hold(Call& call);
 int job_redeploy(Call& call);
@@ -88,6 +89,14 @@ constexpr Command job_commands[] = {
      .help = "Prints a registered job as JSON.",
      .run = job_inspect,
      .aliases = "inspect"},
+    {.name = "job exec",
+     .arguments = "[options] <job> <command> [<argument>...]",
+     .synopsis = "Run a one-off command in a new allocation",
+     .help = "Runs a command in a new allocation with a task's image, environment and secrets, but without the job's\n"
+             "services, ports, writable volumes and other tasks. The image's entrypoint is not run. Exits with the\n"
+             "command's exit code. The allocation ends with the command, or when the connection is lost.",
+     .run = job_exec,
+     .examples = "nomad job exec shop sh\nnomad job exec -task server shop ./manage.py migrate"},
     {.name = "job logs",
      .arguments = "[options] <job>",
      .synopsis = "Print the logs of all of a job's tasks",

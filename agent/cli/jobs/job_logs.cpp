@@ -14,6 +14,7 @@
 #include "agent/cli/allocs/tail.hpp"
 #include "agent/cli/lookup.hpp"
 #include "agent/cli/output/times.hpp"
+#include "core/model/one_off.hpp"
 
 namespace agent::cli {
 namespace {
@@ -42,6 +43,11 @@ class JobLogs {
     if (!allocs) return call_.fail("Error fetching allocations: " + allocs.error().text);
     for (const Json& alloc : items(*allocs))
       if (!flags_.all && !is_current(alloc)) left_out_.insert(text(alloc, "ID"));
+    const auto is_unseen_failure = [&](const Json& alloc) {
+      return text(alloc, "ClientStatus") == "failed" && left_out_.contains(text(alloc, "ID"));
+    };
+    if (std::ranges::any_of(items(*allocs), is_unseen_failure))
+      call_.warn("An earlier allocation has failed. Use -all to see its logs.");
     update(*allocs, flags_.lines);
     if (const auto live = count(&Log::is_live); flags_.follow && live > max_followed_logs)
       return call_.fail(fmt::format("Cannot follow {} logs; the limit is {}. Use -group, -task, -stdout or -stderr.",
@@ -211,9 +217,11 @@ std::expected<std::string, int> job_with_logs(Call& call, const Json& job) {
   const auto jobs = call.api().get("/v1/jobs", {{"prefix", id + "/"}});
   if (!jobs) return std::unexpected(call.fail("Error querying the job's runs: " + jobs.error().text));
   const Json* latest = nullptr;
+  const auto is_run = [&](const Json& run) {
+    return text(run, "ParentID") == id && !text(run, "ID").starts_with(id + std::string(core::model::one_off_infix));
+  };
   for (const Json& run : items(*jobs))
-    if (text(run, "ParentID") == id && (!latest || number(run, "CreateIndex") > number(*latest, "CreateIndex")))
-      latest = &run;
+    if (is_run(run) && (!latest || number(run, "CreateIndex") > number(*latest, "CreateIndex"))) latest = &run;
   if (!latest) return std::unexpected(call.fail(fmt::format("Job {} has no runs with logs", quoted(id))));
   // A run that waits in line has no logs.
   const auto rank = [](const Json& run) {
@@ -221,7 +229,7 @@ std::expected<std::string, int> job_with_logs(Call& call, const Json& job) {
   };
   if (call.api().get("/v1/job/" + url_escaped(text(*latest, "ID")) + "/gate").value_or(Json()).is_object())
     for (const Json& run : items(*jobs))
-      if (text(run, "ParentID") == id && rank(run) > rank(*latest)) latest = &run;
+      if (is_run(run) && rank(run) > rank(*latest)) latest = &run;
   call.warn("Showing the latest run, " + quoted(text(*latest, "ID")));
   return text(*latest, "ID");
 }

@@ -40,6 +40,7 @@ std::optional<std::string> exec_refusal(const Config& config, const ClientHalf& 
   if (!config.client || !config.client->remote_exec) return closing(close_internal_error, "Permission denied");
   const model::Allocation* const alloc = client.alloc(what.alloc_id);
   if (alloc == nullptr) return closing(close_policy_violation, fmt::format("Unknown allocation \"{}\"", what.alloc_id));
+  if (!what.address.empty()) return std::nullopt;
   if (what.task.empty()) return closing(close_policy_violation, "must provide task name");
   if (what.command.empty()) return closing(close_policy_violation, "command is not present");
   const auto state = alloc->task_states.find(what.task);
@@ -65,14 +66,17 @@ void ExecSessions::on(Turn& turn, const Routed<api::TalkToTask>& routed) {
            {{"exec_id", std::to_string(id.value)},
             {"alloc_id", what.alloc_id},
             {"task", what.task},
-            {"command", fmt::format("{}", fmt::join(what.command, " "))},
+            what.port != 0 ? world::LogField{"forwarded_port", std::to_string(what.port)}
+                           : world::LogField{"command", fmt::format("{}", fmt::join(what.command, " "))},
             {"tty", what.tty ? "true" : "false"}});
   client_.feed(turn, world::OpenSession{.session = id,
                                         .inside = {what.alloc_id, what.task},
                                         .argv = what.command,
                                         .env = {},
                                         .user = "",
-                                        .tty = what.tty});
+                                        .tty = what.tty,
+                                        .address = what.address,
+                                        .port = what.port});
 }
 
 void ExecSessions::on(Turn& turn, const CallerSent& sent) {
@@ -98,6 +102,7 @@ void ExecSessions::on(Turn& turn, const CallerSent& sent) {
 void ExecSessions::on(Turn& turn, const world::SessionOutput& output) {
   const auto found = sessions_.find(output.session);
   if (found == sessions_.end()) return;
+  if (output.ends) return replies_.stream(turn, found->second, R"({"stdout":{"close":true}})", true);
   if (output.bytes.empty()) return replies_.stream(turn, found->second, "", true);
   const json::object message{
       {output.is_error ? "stderr" : "stdout", json::object{{"data", base::to_base64(output.bytes)}}}};
@@ -108,6 +113,7 @@ void ExecSessions::on(Turn& turn, const world::SessionEnded& ended) {
   const auto session = sessions_.extract(ended.session);
   if (session.empty()) return;
   turn.log(world::LogLevel::info, "client", log_line::exec_ended, {{"exec_id", std::to_string(ended.session.value)}});
+  client_.feed(turn, world::CloseSession{ended.session});  // the host's events do not pass through the client
   const Caller& caller = session.mapped();
   if (!ended.error.empty()) return replies_.stream(turn, caller, closing(close_internal_error, ended.error), false);
   const json::object message{{"exited", true}, {"result", json::object{{"exit_code", ended.exit_code}}}};

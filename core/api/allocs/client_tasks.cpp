@@ -9,6 +9,8 @@
 
 #include "core/api/cross_site.hpp"
 #include "core/api/routes.hpp"
+#include "core/base/text.hpp"
+#include "core/describe/json.hpp"
 
 namespace core::api {
 namespace {
@@ -62,6 +64,21 @@ std::optional<Outcome> exec_refused(Call& call, const std::string& task) {
 std::optional<Answer> collection_refused(const Call& call) {
   if (call.request.forwarded) return std::nullopt;
   return refused_as_cross_site_write(call.request, call.view.allowed_origin());
+}
+
+/// Finds a port by its label, its number on the host, or its number in the task, in that order.
+std::expected<model::AllocatedPort, Answer> port_named(const model::Allocation& alloc, const std::string& name) {
+  const std::vector<model::AllocatedPort>& ports = alloc.allocated_resources.shared.ports;
+  const std::int32_t number = base::parse_number<std::int32_t>(name).value_or(0);
+  auto found = std::ranges::find(ports, name, &model::AllocatedPort::label);
+  for (const auto field : {&model::AllocatedPort::value, &model::AllocatedPort::to})
+    if (found == ports.end() && number > 0) found = std::ranges::find(ports, number, field);
+  if (found != ports.end()) return *found;
+  std::string known;
+  for (const model::AllocatedPort& port : ports)
+    known += fmt::format("{}{} ({})", known.empty() ? "" : ", ", port.label, port.to > 0 ? port.to : port.value);
+  return std::unexpected(
+      failure(400, fmt::format("the allocation has no port \"{}\"; it has {}", name, known.empty() ? "none" : known)));
 }
 
 }  // namespace
@@ -153,6 +170,22 @@ Outcome client_exec(Call& call) {
     out.command.emplace_back(word.get_string());
   }
   return talk_to(call, std::move(out));
+}
+
+// Without an upgrade, the response only describes the port. The client connects to the port on its own host, as a
+// health check does, so neither the driver nor the network mode matters.
+Outcome client_port_forward(Call& call) {
+  const bool connects = !header(call.request, "upgrade").empty();
+  if (auto refused = connects ? no_websocket(call) : std::nullopt) return std::move(*refused);
+  if (auto there = other_client(call)) return std::move(*there);
+  const model::Allocation* const alloc = call.view.alloc(call.id);
+  // The port of an ended allocation may belong to another one.
+  if (alloc == nullptr || alloc->client_terminal()) return failure(404, "the allocation has ended");
+  if (alloc->client_status != model::ClientStatus::running) return failure(409, "the allocation is not running");
+  const auto port = port_named(*alloc, call.query.get("port"));
+  if (!port) return port.error();
+  if (!connects) return json_answer(call, describe::to_json(*port));
+  return TalkToTask{.alloc_id = call.id, .address = port->host_ip, .port = static_cast<std::uint16_t>(port->value)};
 }
 
 }  // namespace core::api

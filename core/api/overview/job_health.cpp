@@ -16,6 +16,7 @@
 #include "core/api/overview/tested_causes.hpp"
 #include "core/api/overview/unplaced.hpp"
 #include "core/api/overview/waits.hpp"
+#include "core/model/one_off.hpp"
 #include "core/scheduler/roster.hpp"
 #include "core/state/gates.hpp"
 #include "core/state/holds.hpp"
@@ -372,7 +373,7 @@ JobHealth parent_health(const Call& call, const model::Job& parent, ClusterFacts
   } last;
   ChildLine line(call, parent);
   const auto look_at = [&](const model::Job& child, state::Ref<model::Job> owner) {
-    if (child.parent_id != parent.id) return spend_on_row(call.budget);
+    if (child.parent_id != parent.id || model::is_one_off(child)) return spend_on_row(call.budget);
     if (child.status != model::JobStatus::dead) {
       add_child(child);
       line.add(child);
@@ -462,6 +463,7 @@ int urgency_rank(const JobHealth& health) {
 
 bool is_listed_itself(const Call& call, const model::Job& job) {
   if (job.parent_id.empty()) return true;
+  if (model::is_one_off(job)) return false;
   const auto parent = call.state().job(job.namespace_, job.parent_id);
   return parent == nullptr || !has_children(*parent) || (parent->stop && job.status != model::JobStatus::dead);
 }

@@ -2,12 +2,14 @@
 
 #include <algorithm>
 
+#include "core/base/text.hpp"
 #include "core/client/dns/answers.hpp"
 #include "core/client/dns/copy.hpp"
 #include "core/client/dns/task_resolver.hpp"
 #include "core/client/dns/zone.hpp"
 #include "core/client/network/names.hpp"
 #include "core/describe/loose_json.hpp"
+#include "core/model/one_off.hpp"
 #include "core/world/dns_relay.hpp"
 
 namespace core::client {
@@ -15,6 +17,13 @@ namespace {
 
 world::ServiceCaller caller_of_job(const model::Allocation& alloc) {
   world::ServiceCaller out{alloc.job_id, alloc.namespace_};
+  // A short name means the same to a one-off command as to the task that it copies.
+  if (const auto listed = alloc.job->meta.find(model::parent_services_key);
+      listed != alloc.job->meta.end() && model::is_one_off(*alloc.job)) {
+    out.job = alloc.job->parent_id;
+    for (const std::string_view name : base::split(listed->second, " "))
+      out.own_services.push_back(folded_dns_service(alloc.namespace_, std::string(name)));
+  }
   for (const model::TaskGroup& group : alloc.job->task_groups)
     has_service(group, [&](const model::Service& service) {
       if (service.provider == "nomad") out.own_services.push_back(folded_dns_service(alloc.namespace_, service.name));

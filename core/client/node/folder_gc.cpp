@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include "core/model/killed_tasks.hpp"
+#include "core/model/one_off.hpp"
 #include "core/model/run_result.hpp"
 
 namespace core::client {
@@ -31,6 +33,11 @@ void FolderGc::follow(const std::string& alloc_id) {
   ended_at = runner->ended_at();
   removable_.emplace(ended_at, alloc_id);
   const model::Allocation& alloc = runner->alloc();
+  if (const auto crash = model::last_crash(alloc)) {
+    launch_of_[alloc_id] = *launches_.emplace(
+        fmt::format("crash {} {} {}", alloc.namespace_, alloc.job_id, alloc.task_group), crash->unix_ns);
+    return;
+  }
   if (alloc.job == nullptr || alloc.job->parent_id.empty()) return;
   const model::RunResult result = model::attempt_result(alloc);
   if (result == model::RunResult::cancelled) return;
@@ -79,6 +86,10 @@ void FolderGc::on(Turn& turn, const CollectionRequested& request) {
 
 void FolderGc::on(Turn& turn, const AllocChanged& changed) {
   follow(changed.alloc_id);
+  if (AllocRunner* const runner = allocs_.find(changed.alloc_id); runner != nullptr && runner->may_remove_folder() &&
+                                                                  runner->alloc().job &&
+                                                                  model::is_one_off(*runner->alloc().job))
+    collect(turn, *runner, "its one-off command has ended");
   count_at_ = std::min(count_at_, turn.now.instant + min_count_interval);
 }
 

@@ -1,7 +1,8 @@
 // Garbage collects the directories and logs of terminal allocations, oldest first, when disk space or inodes run low or
 // there are more than `gc_max_allocs` allocations. Unless an operator forces collection, a directory is kept until the
 // servers know that the allocation has ended. The last success and the last failure that a periodic or
-// parameterized job had on this client go after all others.
+// parameterized job had on this client go after all others, and so does the last crash of a group. The directory of a
+// one-off job goes at once.
 #pragma once
 
 #include <algorithm>
@@ -45,7 +46,8 @@ class FolderGc {
   /// The allocations that count toward `gc_max_allocs`, each with the time under which `removable_` may list it.
   std::map<std::string, WallTime> counted_;
   std::set<std::pair<WallTime, std::string>> removable_;  // by the time at which they ended
-  /// Of removable allocations of child jobs: the parent with the outcome, and the child's create index.
+  /// Of removable allocations of child jobs: the parent with the outcome, and the child's create index. Of
+  /// those with a crash: the group, and the time.
   using Launch = std::pair<std::string, std::uint64_t>;
   std::map<std::string, Launch> launch_of_;
   std::multiset<Launch> launches_;

@@ -9,6 +9,7 @@
 #include "core/describe/compare.hpp"
 #include "core/describe/hash.hpp"
 #include "core/model/device_use.hpp"
+#include "core/model/one_off.hpp"
 #include "core/model/unresponsive.hpp"
 
 namespace core::client {
@@ -34,6 +35,7 @@ void add_attributes(model::Node& node, const Config& config) {
   set("unique.advertise.address", config.http_address);
   set("nomad.advertise.address", config.http_address);  // the attribute's name before Nomad 1.10
   set(model::handover_attribute, "true");
+  if (config.remote_exec) set(model::one_off_attribute, "true");
   set("nomad.script_checks", "true");
   set(model::quick_heartbeats_attribute, "true");
   set("plugins.secrets.nomad.version", "1.0.0");

@@ -12,6 +12,7 @@
 
 #include "core/client/task/connect_env.hpp"
 #include "core/model/core_ranges.hpp"
+#include "core/model/one_off.hpp"
 
 namespace core::client {
 namespace {
@@ -201,7 +202,7 @@ void TaskEnv::add_place(const TaskPlace& place) {
   env["NOMAD_ALLOC_INDEX"] = std::to_string(alloc.index());
   if (!place.is_group()) env["NOMAD_TASK_NAME"] = place.task.name;
   env["NOMAD_GROUP_NAME"] = place.group.name;
-  env["NOMAD_JOB_ID"] = job.id;
+  env["NOMAD_JOB_ID"] = model::is_one_off(job) ? job.parent_id : job.id;  // paths of variables are made of it
   env["NOMAD_JOB_NAME"] = job.name;
   if (!job.parent_id.empty()) env["NOMAD_JOB_PARENT_ID"] = job.parent_id;
   env["NOMAD_DC"] = place.node.datacenter;

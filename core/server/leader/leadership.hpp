@@ -23,6 +23,7 @@
 #include "core/server/leader/keyring.hpp"
 #include "core/server/leader/launches.hpp"
 #include "core/server/leader/nodes.hpp"
+#include "core/server/leader/one_off_jobs.hpp"
 #include "core/server/leader/rebalancing.hpp"
 #include "core/server/leader/replication.hpp"
 #include "core/server/leader/rolling_restarts.hpp"
@@ -117,7 +118,7 @@ using UnresponsiveNodes = Nodes;  // for programs of release 0.5.0
 class Leadership
     : public DutyList<Restoring, Nodes, PeerSet, Drains, HandoverWatch, Deployments, Launches, Collection, Keyring,
                       Certificates, VariableLocks, Replication, CsiClaims, RollingRestarts, Rebalancing, Gates,
-                      ServerAddresses, ServerHints, GossipKeyring, Ingress, Scheduling, OwedEvaluations> {
+                      ServerAddresses, ServerHints, GossipKeyring, OneOffJobs, Ingress, Scheduling, OwedEvaluations> {
  public:
   using DutyList::DutyList;
 

@@ -12,6 +12,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/asio/thread_pool.hpp>
 #include <boost/beast/core/buffers_to_string.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
 #include <boost/beast/http/string_body.hpp>
@@ -66,6 +67,7 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
       connected(error ? error.message() : "");
     }
     loop_.run();
+    receiver_.join();
     {
       const std::lock_guard lock(mutex_);
       over_ = true;
@@ -102,21 +104,25 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
   void read() {
     stream_->async_read(input_, WebSocketDone([this](const beast::error_code& error, std::size_t) {
                           if (error) return ended(error);
-                          const std::string message = beast::buffers_to_string(input_.data());
+                          asio::post(receiver_, [this, message = beast::buffers_to_string(input_.data())] {
+                            call_.on_message(message);
+                            asio::post(loop_, [this] { read(); });
+                          });
                           input_.consume(input_.size());
-                          call_.on_message(message);
-                          read();
                         }));
   }
   void send(std::string message) {
     std::unique_lock lock(mutex_);
-    room_.wait(lock, [this] { return over_ || waiting_ < messages_that_wait; });
+    // Only the loop makes room, so it must not wait for that.
+    if (!loop_.get_executor().running_in_this_thread())
+      room_.wait(lock, [this] { return over_ || waiting_ < messages_that_wait; });
     if (over_) return;
     ++waiting_;
     lock.unlock();
-    asio::post(loop_, [self = shared_from_this(), message = std::move(message)]() mutable {
-      self->output_.push_back(std::move(message));
-      self->write();
+    // A handler that never runs belongs to the loop, so it must not own this object.
+    asio::post(loop_, [this, message = std::move(message)]() mutable {
+      output_.push_back(std::move(message));
+      write();
     });
   }
   void write() {
@@ -175,6 +181,7 @@ class Conversation : public std::enable_shared_from_this<Conversation> {
   bool over_ = false;        // guarded by mutex_
   std::string error_;
   WebSocketClosed closed_;
+  asio::thread_pool receiver_{1};  // runs `on_message`
 };
 
 }  // namespace

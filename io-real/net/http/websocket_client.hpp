@@ -14,7 +14,7 @@
 namespace io_real::net::http {
 
 struct WebSocketCall {
-  /// Can be called from any thread. Blocks while the send queue is full.
+  /// Can be called from any thread. Blocks while the send queue is full, except in `opened` and `at_intervals`.
   using Send = std::function<void(std::string message)>;
 
   std::string url;             // such as "http://127.0.0.1:4646/v1/..."
@@ -22,6 +22,7 @@ struct WebSocketCall {
   core::world::ClientTls tls;  // used if the URL's scheme is https
   std::map<std::string, std::string> headers;
   std::function<void(Send)> opened;
+  /// Called on a thread of its own, one message at a time. Sending goes on while it blocks.
   std::function<void(std::string_view message)> on_message;
   /// Called periodically, for example to poll the terminal size. Returning false ends the session.
   std::function<bool()> at_intervals;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/model/one_off.hpp"
 #include "core/model/serving.hpp"
 #include "core/server/leader/gates/batch_queue.hpp"
 #include "core/server/leader/gates/pass_over.hpp"
@@ -53,10 +54,12 @@ bool is_stalled(const state::State& state, const model::Job& job) {
 
 // A child has a slot from when it passes the limit until it is dead and its tasks have stopped.
 bool has_slot(const state::State& state, const std::string& key, const model::Job* job) {
+  if (job != nullptr && model::is_one_off(*job)) return false;
   const auto gate = state.row<state::JobGates>(key);
   const bool has_passed = gate == nullptr || !gate->blocks() || gate->stage == model::GateStage::queue;
   if (job != nullptr && has_passed && !job->stop && job->status != model::JobStatus::dead) return true;
-  return active_alloc(state, key) != nullptr;
+  const auto alloc = active_alloc(state, key);
+  return alloc != nullptr && (alloc->job == nullptr || !model::is_one_off(*alloc->job));
 }
 
 void GateLines::read_all(const state::State& state, VisitLine visit) {
