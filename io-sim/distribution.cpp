@@ -1,11 +1,13 @@
 #include "io-sim/distribution.hpp"
 
 #include <algorithm>
-#include <charconv>
+#include <cmath>
+#include <optional>
 #include <utility>
 
 #include "core/base/check.hpp"
 #include "core/base/text.hpp"
+#include "core/describe/text.hpp"
 #include "io-sim/arithmetic.hpp"
 
 namespace io_sim {
@@ -15,6 +17,17 @@ core::Duration whole(double ns) {
   if (!(ns > 0)) return {};
   if (ns >= static_cast<double>(Distribution::longest.count())) return Distribution::longest;
   return core::Duration{static_cast<std::int64_t>(ns)};
+}
+
+// "3.5e-05s", as programs print their measurements.
+std::optional<core::Duration> parse_with_exponent(std::string_view text) {
+  const std::size_t unit_at = text.find_last_of("0123456789") + 1;
+  const auto number = core::base::parse_number<double>(text.substr(0, unit_at));
+  const auto unit = core::describe::parse_duration("1" + std::string(text.substr(unit_at)));
+  if (!number || !unit) return std::nullopt;
+  const double ns = *number * static_cast<double>(unit->count());
+  if (!(std::fabs(ns) <= static_cast<double>(core::describe::longest_duration.count()))) return std::nullopt;
+  return core::Duration{std::llround(ns)};
 }
 
 }  // namespace
@@ -69,7 +82,7 @@ std::expected<Distribution, std::string> Distribution::parse_samples(std::string
     if (measured.size() == most_samples)
       return std::unexpected("line " + std::to_string(line) + ": found more than " + std::to_string(most_samples) +
                              " durations, which is the limit");
-    measured.push_back(*duration);
+    measured.push_back(std::min(*duration, longest));
   }
   if (measured.empty()) return std::unexpected("found no durations, expected one per line, such as 350us");
   return samples(std::move(measured));
@@ -117,19 +130,11 @@ core::Duration Distribution::draw(Stream& chance) const {
 }
 
 std::expected<core::Duration, std::string> parse_duration(std::string_view text) {
-  const auto wrong = [&] {
-    return std::unexpected("found \"" + std::string(text.substr(0, 40)) +
-                           "\", expected a duration such as 350us or 1.5ms");
-  };
-  double number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc{} || !(number >= 0)) return wrong();
-  static constexpr std::pair<std::string_view, double> units[] = {{"ns", 1},  {"us", 1e3}, {"ms", 1e6},
-                                                                  {"s", 1e9}, {"m", 60e9}, {"h", 3600e9}};
-  const std::string_view unit(end, static_cast<std::size_t>(text.data() + text.size() - end));
-  for (const auto& [name, ns] : units)
-    if (unit == name) return whole(number * ns);
-  return wrong();
+  auto duration = core::describe::parse_duration(text);
+  if (!duration) duration = parse_with_exponent(text);
+  if (duration && *duration >= core::Duration{}) return *duration;
+  return std::unexpected("found \"" + std::string(text.substr(0, 40)) +
+                         "\", expected a duration such as 350us or 1.5ms");
 }
 
 }  // namespace io_sim

@@ -68,7 +68,7 @@ class Distribution {
   std::shared_ptr<const std::vector<core::Duration>> samples_;  // sorted
 };
 
-/// "1.5ms", "250us", "2s", "90m": a number and one unit of ns, us, ms, s, m, h.
+/// A duration of a job file that is not negative, such as "1m30s", or one number with an exponent, such as "1e-3s".
 std::expected<core::Duration, std::string> parse_duration(std::string_view text);
 
 }  // namespace io_sim

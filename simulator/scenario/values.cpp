@@ -12,7 +12,7 @@
 namespace simulator {
 namespace {
 
-constexpr double longest_ns = 1000.0 * 3600e9;
+constexpr Duration max_duration = std::chrono::hours(1000);
 
 std::optional<double> decimal(std::string_view text) { return yaml::floating(text); }
 
@@ -31,12 +31,12 @@ std::optional<double> with_unit(std::string_view text, const std::array<Unit, n>
   return std::nullopt;
 }
 
-constexpr std::array<Unit, 6> times{{{"ns", 1}, {"us", 1e3}, {"ms", 1e6}, {"s", 1e9}, {"m", 60e9}, {"h", 3600e9}}};
-
 std::optional<Duration> signed_duration(std::string_view text) {
-  const auto ns = text == "0" ? std::optional(0.0) : with_unit(text, times);
-  if (!ns || std::fabs(*ns) > longest_ns) return std::nullopt;
-  return Duration{std::llround(*ns)};
+  const bool is_negative = text.starts_with('-');
+  if (is_negative || text.starts_with('+')) text.remove_prefix(1);
+  const auto duration = io_sim::parse_duration(text);
+  if (!duration || *duration > max_duration || text.starts_with('+') || text.starts_with('-')) return std::nullopt;
+  return is_negative ? -*duration : *duration;
 }
 
 // In 0 to 1, or as 0% to 100%; of either sign when `most` says how far.

@@ -14,7 +14,7 @@ namespace json = boost::json;
 
 // Regular expressions of the JSON Schema, in the dialect of ECMA 262.
 constexpr std::string_view number = R"([0-9]+(\.[0-9]+)?)";
-const std::string duration_re = fmt::format("(0|{}(ns|us|ms|s|m|h))", number);
+const std::string duration_re = R"(\+?(0|(([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|ms|s|m|h))+))";
 const std::string share_re = fmt::format("{}%?", number);
 
 std::string whole(const std::string& re) { return "^" + re + "$"; }

@@ -112,6 +112,8 @@ TEST(Distribution, ReadsSamplesAndSaysWhatIsWrongWithThem) {
             "line 1: found \"-1ms\", expected a duration such as 350us or 1.5ms");
   EXPECT_FALSE(Distribution::parse_samples("\n# none\n").has_value());
   EXPECT_FALSE(Distribution::parse_samples("nan").has_value());
+  EXPECT_EQ(Distribution::parse_samples("1m30s")->quantile(0), 90s);
+  EXPECT_EQ(Distribution::parse_samples("3.5e-05s")->quantile(0), 35us);
 }
 
 }  // namespace

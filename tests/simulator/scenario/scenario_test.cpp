@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/describe/text.hpp"
 #include "simulator/scenario/cli_words.hpp"
 #include "simulator/scenario/swarm.hpp"
 #include "tests/support/paths.hpp"
@@ -10,6 +11,16 @@ namespace simulator {
 namespace {
 
 using namespace std::chrono_literals;
+
+TEST(Scenario, TakesTheDurationsOfJobFiles) {
+  for (const char* text : {"1m30s", "1h2m3.5s", ".5s", "1.s", "+2s", "250µs", "0", "1000h"})
+    EXPECT_EQ(parse_duration(text), core::describe::parse_duration(text).value()) << text;
+  for (const char* text : {"", "5", "1m30", "1m 30s", "1d", "-1s", "1m-3s", "+-1s", "--1s", "1000h1s", "1e99s", "infs"})
+    EXPECT_FALSE(parse_duration(text)) << text;
+  EXPECT_EQ(parse_duration("1e3ms"), 1s);
+  EXPECT_EQ(parse_span("1m30s..2m").value().low, 90s);
+  EXPECT_EQ(parse_shift("-1m30s..1m").value().low, -90s);
+}
 
 TEST(Scenario, AJobRunsInARegionThatIsThere) {
   Files files;
