@@ -19,6 +19,11 @@ std::size_t seed_for(const Lineage& lineage, std::uint64_t name) {
   return 0;
 }
 
+bool decides_timing(std::string_view stream) {
+  constexpr std::string_view purposes[] = {"agent", "compute", "disk", "host", "latency", "network", "power"};
+  return std::ranges::count(purposes, stream.substr(0, stream.find('/'))) > 0;
+}
+
 }  // namespace
 
 std::uint64_t mixed(std::uint64_t a, std::uint64_t b) {
@@ -38,6 +43,7 @@ double Stream::either_way(double most) {
 std::uint64_t Stream::Tape::pass(std::uint64_t bound, std::uint64_t generated) {
   std::uint64_t value = generated;
   if (scripted) value = at < script.size() ? script[at++] % bound : 0;
+  if (scripted && value != 0 && filter != nullptr && !(*filter)(name)) value = 0;
   if (recorded && record.size() <= Choices::max_recorded) record.push_back(static_cast<std::uint32_t>(value));
   return value;
 }
@@ -46,6 +52,7 @@ Choices::Choices(Lineage lineage) : source_(std::make_unique<Source>()) {
   core::check(!lineage.empty(), "choices come from at least one seed");
   source_->salts.clear();
   for (const std::uint64_t seed : lineage) source_->salts.push_back(mixed(seed, 0));
+  source_->timing_salts = source_->salts;
   source_->lineage = std::move(lineage);
 }
 
@@ -61,12 +68,16 @@ Stream Choices::stream(std::string_view purpose, std::string_view entity) {
   if (!entity.empty()) name.append("/").append(entity);
   const std::uint64_t hash = key_of(name);
   const bool scripted = source_->lineage.empty();
-  const std::uint64_t* const salt = &source_->salts[seed_for(source_->lineage, hash)];
+  const bool is_timing = decides_timing(purpose);
+  const std::uint64_t* const salt =
+      &(is_timing ? source_->timing_salts : source_->salts)[seed_for(source_->lineage, hash)];
   if (!scripted && !source_->recording) return {hash, salt, nullptr};
   const auto [entry, is_new] = source_->tapes.try_emplace(name);
   core::check(is_new, "each random stream is requested only once");
   Stream::Tape& tape = entry->second;
-  tape.scripted = scripted && !source_->branched;
+  tape.scripted = scripted && !source_->branched && !(is_timing && source_->has_other_timing);
+  tape.name = entry->first;
+  tape.filter = source_->filter ? &source_->filter : nullptr;
   tape.recorded = source_->recording;
   if (const auto values = source_->script.find(name); values != source_->script.end()) tape.script = values->second;
   return {hash, salt, &tape};
@@ -74,8 +85,15 @@ Stream Choices::stream(std::string_view purpose, std::string_view entity) {
 
 void Choices::branch(std::uint64_t seed) {
   for (std::uint64_t& salt : source_->salts) salt = mixed(seed, 1);
+  vary_timing(seed);
   source_->branched = true;
   for (auto& [name, tape] : source_->tapes) tape.scripted = false;
+}
+
+void Choices::vary_timing(std::uint64_t seed) {
+  for (std::uint64_t& salt : source_->timing_salts) salt = mixed(seed, 1);
+  source_->has_other_timing = true;
+  for (auto& [name, tape] : source_->tapes) tape.scripted = tape.scripted && !decides_timing(name);
 }
 
 bool Choices::too_long() const {

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -39,6 +40,9 @@ using Script = std::map<std::string, Values, std::less<>>;
 /// Seeds, oldest first. Each after the first makes a quarter of the streams anew and leaves the others as they were:
 /// a run that is like its parent, but for some of its choices.
 using Lineage = std::vector<std::uint64_t>;
+
+/// Is asked before a script's number other than 0 is used, with the name of its stream. If it returns false, 0 is used.
+using ChoiceFilter = std::function<bool(std::string_view stream)>;
 
 /// Two numbers into one that looks like neither.
 std::uint64_t mixed(std::uint64_t a, std::uint64_t b);
@@ -109,6 +113,8 @@ class Stream {
     bool scripted = false;
     bool recorded = false;
     Values record;
+    std::string_view name;
+    const ChoiceFilter* filter = nullptr;
     std::uint64_t pass(std::uint64_t bound, std::uint64_t generated);
   };
   Stream(std::uint64_t name, const std::uint64_t* salt, Tape* tape) : name_(name), salt_(salt), tape_(tape) {}
@@ -149,6 +155,10 @@ class Choices {
   Stream stream(std::string_view purpose, std::string_view entity = {});
   /// From now on everything is drawn anew from this seed, whatever it came from before: another future.
   void branch(std::uint64_t seed);
+  /// Like branch(), but only for what networks, disks, hosts and agents draw. Faults and workloads draw as before.
+  void vary_timing(std::uint64_t seed);
+  /// Call this before the first stream is requested.
+  void set_filter(ChoiceFilter filter) { source_->filter = std::move(filter); }
 
   /// What was drawn since record(), without the 0s at the end of each stream. Empty with `too_long()`.
   Script recorded() const;
@@ -163,8 +173,11 @@ class Choices {
   struct Source {
     Lineage lineage;  // empty: a script
     Script script;
-    std::vector<std::uint64_t> salts{0};  // of each seed of the lineage
+    std::vector<std::uint64_t> salts{0};         // of each seed of the lineage
+    std::vector<std::uint64_t> timing_salts{0};  // the same, for the streams that vary_timing() changes
+    ChoiceFilter filter;
     bool branched = false;
+    bool has_other_timing = false;
     bool recording = false;
     std::map<std::string, Stream::Tape, std::less<>> tapes;  // of a script or a recording, by stream
   };

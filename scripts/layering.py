@@ -98,7 +98,8 @@ SIMULATOR = {
     "worlds/raft": "property rules/raft/steps worlds",
     "run": "drive/expect drive/faults drive/generated drive/visitors drive/workload report rules rules/cluster rules/watch scenario "
            "worlds/cluster",
-    "search": "run scenario worlds worlds/api worlds/gossip worlds/leader worlds/raft",
+    "search": "drive/faults/operation.hpp report/proof.hpp run scenario "
+              "worlds worlds/api worlds/gossip worlds/leader worlds/raft",
     "search/explore": "property",
     "mutants": "run search worlds/gossip",
     "search/shards": "mutants scenario search",
@@ -110,7 +111,7 @@ SIMULATOR = {
                       "tools/debug tools/load tools/records worlds/gossip",
     "tools/rehearse": "drive/faults report report/page rules/jobs rules/watch run scenario search tools/commands worlds/cluster",
     "tools/try": "report run scenario scenario/needs tools/commands worlds/cluster",
-    "package/released": "property rules rules/jobs rules/watch search worlds/cluster worlds/leader",
+    "package/released": "property report rules rules/jobs rules/watch search worlds/cluster worlds/leader",
 }
 # Simulated agents have the agent's real settings, and simulated operators type the real commands.
 FOR_THE_SIMULATOR = ["core", "io-sim", "agent/config", "agent/cli"]

@@ -30,6 +30,29 @@ json::object visitors_of(const VisitsByName& all) {
   return out;
 }
 
+json::array proof_lines_of(const std::vector<ProofLine>& lines) {
+  json::array out;
+  for (const ProofLine& line : lines) {
+    json::object one{{"at_ns", line.at.count()}, {"what", line.what}};
+    if (!line.operation.empty()) one["operation"] = line.operation;
+    if (!line.place.empty()) one["place"] = line.place;
+    out.push_back(std::move(one));
+  }
+  return out;
+}
+
+json::object proof_of(const Proof& proof) {
+  json::array causes;
+  for (const ProvedCause& cause : proof.causes)
+    causes.push_back(json::object{{"invariant", cause.invariant},
+                                  {"steps", proof_lines_of(cause.steps)},
+                                  {"failed_timings", cause.timings.size()},
+                                  {"minimal", cause.is_minimal}});
+  return {{"result", name(proof.result)},        {"remark", proof.remark},      {"trials", proof.trials},
+          {"timings", Proof::timings},           {"causes", std::move(causes)}, {"kept", proof_lines_of(proof.kept)},
+          {"chain", proof_lines_of(proof.chain)}};
+}
+
 json::object seed_of(const SeedOutcome& seed) {
   static constexpr const char* how[] = {"held", "fell", "not-deterministic", "unproven"};
   json::object out;
@@ -44,7 +67,9 @@ json::object seed_of(const SeedOutcome& seed) {
   if (!seed.unplaced.empty()) out["unplaced"] = json::array(seed.unplaced.begin(), seed.unplaced.end());
   if (!seed.difference.empty()) out["difference"] = seed.difference;
   if (!seed.cause.empty()) out["cause"] = seed.cause;
+  if (seed.proof) out["proof"] = proof_of(*seed.proof);
   out["replay"] = seed.replay;
+  if (!seed.serve.empty()) out["serve"] = seed.serve;
   out["trace"] = fmt::format("{:016x}", seed.trace_hash);
   out["events"] = seed.events;
   out["servers"] = seed.servers;

@@ -4,10 +4,12 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "core/base/time.hpp"
+#include "simulator/report/proof.hpp"
 #include "simulator/scenario/visitors.hpp"
 
 namespace simulator::report {
@@ -26,7 +28,7 @@ struct SeedOutcome {
   std::uint64_t runs = 1;             // that went the same way; this is the first of them
   std::vector<Failure> failures;      // of one that fell
   std::string difference;             // of one that is not deterministic
-  std::string cause;                  // the last steps of its chain of causes, a line each; may be empty
+  std::string cause;                  // `proof` as text; may be empty
   std::string replay;                 // the command that does it again
   std::vector<std::string> unplaced;  // of an unproven one: which job was never placed, and why
   std::uint64_t trace_hash = 0;
@@ -36,6 +38,8 @@ struct SeedOutcome {
   core::Duration virtual_time{};
   double wall_seconds = 0;
   VisitsByName visits{};
+  std::optional<Proof> proof{};  // of one that fell
+  std::string serve{};           // the command that serves the moment before the failure
 };
 
 /// A coverage point that was required and not reached, and where: "file:line:column".

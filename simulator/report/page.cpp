@@ -121,6 +121,17 @@ json::array causes_of(const Timeline& timeline) {
   return out;
 }
 
+json::array proof_paragraphs_of(const SeedOutcome& seed) {
+  json::array out;
+  for (const ProofParagraph& paragraph : seed.proof ? paragraphs_of(*seed.proof) : std::vector<ProofParagraph>{}) {
+    json::array lines;
+    for (const ProofLine& line : paragraph.lines)
+      lines.push_back(json::object{{"at", line.at.count() / 1000}, {"what", line.what}, {"place", line.place}});
+    out.push_back(json::object{{"text", paragraph.text}, {"lines", std::move(lines)}});
+  }
+  return out;
+}
+
 json::array facts_of(const SeedOutcome& seed) {
   const double seconds = static_cast<double>(seed.virtual_time.count()) / 1e9;
   json::array out;
@@ -192,6 +203,8 @@ json::object run_of(const Timeline& timeline, const ScenarioOutcome& scenario, c
   out["curves"] = std::move(curves);
   out["groups"] = std::move(groups);
   out["jobs"] = job_lanes_of(timeline);
+  out["proof"] = proof_paragraphs_of(seed);
+  out["serve"] = seed.serve;
   out["causes"] = causes_of(timeline);
   out["left_out"] = json::array(timeline.left_out.begin(), timeline.left_out.end());
   return out;

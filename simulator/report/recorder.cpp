@@ -76,8 +76,6 @@ void TimelineRecorder::handled(NodeId node, TrueTime at, const world::Event& eve
   const std::uint64_t life = cluster_.world().life(node);
   const std::uint64_t number = causes_.add(node, at, event);
   causes_.answers(number, node, life, event);
-  for (Deed& deed : just_done_) deeds_.add({std::move(deed), number, at, node, cluster_.plan(node).region});
-  just_done_.clear();
   link(number, node, life, event);
   look_at_servers(at, node, number);
   note_effects(number, at, node, life, effects);
@@ -93,7 +91,6 @@ void TimelineRecorder::handled(NodeId node, TrueTime at, const world::Event& eve
 void TimelineRecorder::committed(const checkers::Commit& commit, const std::vector<ClusterEvent>& events,
                                  const core::state::State& state) {
   job_lanes_.add(commit.sight.at, cluster_.region_of(commit.sight.node), events, state);
-  for (Deed& deed : deeds_of(*commit.command, commit.sight.state)) just_done_.push_back(std::move(deed));
 }
 
 // What the event received: from whom, and by which event of theirs.
@@ -342,60 +339,6 @@ void TimelineRecorder::sample(TrueTime at) {
   }
 }
 
-// The chains behind the first violation: of the event at which it was seen; the story of each job, evaluation, client
-// and allocation that it names; and what the servers had come to that it names, or where it names nothing, all of them.
-void TimelineRecorder::explain(Timeline& out, const std::vector<checkers::Violation>& violations) const {
-  if (violations.empty() || causes_.last() == 0) return;
-  const checkers::Violation& first = violations.front();
-  if (first.node)
-    out.causes.push_back({fmt::format("{}, where {} failed", cluster_.name(*first.node), first.invariant),
-                          causes_.chain(causes_.last(), labels_, out.nodes)});
-  for (const std::vector<Deeds::Done>& deeds : deeds_.named_in(first.what))
-    out.causes.push_back(story_of(deeds, out.nodes));
-  const bool names_all = out.causes.empty();
-  const auto add = [&](NodeId server) {
-    const std::uint64_t change = causes_.last_change_of(server);
-    if (server == first.node || change == 0) return;
-    out.causes.push_back(
-        {fmt::format("{}, {}", cluster_.name(server), first.node ? "at the time of the failure" : "its last change"),
-         causes_.chain(change, labels_, out.nodes)});
-  };
-  const auto named = [&](const Server& server) { return is_named(cluster_.name(server.node), first.what); };
-  for (const Server& server : servers_)
-    if (named(server)) add(server.node);
-  for (const Server& server : servers_)
-    if (names_all && !named(server)) add(server.node);
-}
-
-// What happened to it, the latest first; then what its beginning came of.
-CauseChain TimelineRecorder::story_of(const std::vector<Deeds::Done>& deeds,
-                                      const std::vector<std::string>& names) const {
-  const std::string where = cluster_.regions().size() == 1 ? "" : " in " + deeds.front().region;
-  CauseChain out{fmt::format("history of {}{}", deeds.front().deed.subject, where), {}};
-  const std::size_t shown = std::min(deeds.size(), latest_deeds);
-  for (std::size_t i = 0; i < shown; ++i) {
-    const Deeds::Done& done = i + 1 == shown ? deeds.front() : deeds[deeds.size() - 1 - i];
-    out.steps.push_back({done.event,
-                         done.at,
-                         done.node,
-                         fmt::format("observes the commit: {}", done.deed.what),
-                         "",
-                         CauseStep::Edge::earlier,
-                         {},
-                         0});
-  }
-  std::vector<CauseStep> before = causes_.chain(deeds.front().event, labels_, names);
-  if (before.empty()) {
-    out.steps.back().edge = CauseStep::Edge::none;
-    return out;
-  }
-  // The event of the first deed is told as what it was, and what it did.
-  before.front().change = deeds.front().deed.what + (before.front().change.empty() ? "" : ", " + before.front().change);
-  out.steps.pop_back();
-  out.steps.insert(out.steps.end(), before.begin(), before.end());
-  return out;
-}
-
 Timeline TimelineRecorder::finish(std::vector<StoryLine> story, const std::vector<checkers::Violation>& violations) {
   const TrueTime end = cluster_.world().now();
   look_at_servers(end, std::nullopt, 0);
@@ -432,7 +375,10 @@ Timeline TimelineRecorder::finish(std::vector<StoryLine> story, const std::vecto
   out.curves = curves_;
   out.groups = groups_;
   job_lanes_.finish(out);
-  explain(out, violations);
+  if (!violations.empty() && violations.front().node && causes_.last() != 0)
+    out.causes.push_back(
+        {fmt::format("The events that led to the failure on {}, latest first", cluster_.name(*violations.front().node)),
+         causes_.chain(causes_.last(), labels_, out.nodes)});
   out.events = causes_.last();
   for (std::size_t i = 0; i < families; ++i)
     if (out.messages_kept[i] < out.messages_seen[i])

@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "simulator/report/causes.hpp"
-#include "simulator/report/deeds.hpp"
 #include "simulator/report/job_lanes.hpp"
 #include "simulator/report/links.hpp"
 #include "simulator/report/sampling.hpp"
@@ -58,7 +57,7 @@ class TimelineRecorder final : public io_sim::Watcher {
   static constexpr std::size_t most_samples = 1'200;
   static constexpr std::size_t most_story_lines = 4'000;
   static constexpr std::size_t most_groups = 16;
-  static constexpr std::size_t latest_deeds = 12;  // of one thing, in its story
+  static constexpr std::size_t latest_deeds = 12;  // released, and no longer used
 
  private:
   // A server as it was when last looked at.
@@ -94,16 +93,12 @@ class TimelineRecorder final : public io_sim::Watcher {
   std::optional<std::size_t> begin_band(TrueTime at, NodeId node, Band::What what, std::string text);
   void end_band(std::optional<std::size_t>& band, TrueTime at);
   std::string name_of(const core::raft::ServerId& id) const;
-  void explain(Timeline& out, const std::vector<checkers::Violation>& violations) const;
-  CauseChain story_of(const std::vector<Deeds::Done>& deeds, const std::vector<std::string>& names) const;
 
   Cluster& cluster_;
   Labels labels_;
   Links links_{labels_};
   Causes causes_;
-  Deeds deeds_;
   JobLanes job_lanes_{cluster_};
-  std::vector<Deed> just_done_;  // by the event that is handled next
   std::vector<Server> servers_;
   std::array<Thinned<Message>, families> messages_;
   std::uint64_t heard_ = 0;

@@ -35,6 +35,7 @@ std::string details(const SeedOutcome& seed) {
                        failure.what);
   if (!seed.cause.empty()) out += "\nCaused by:\n" + seed.cause;
   out += fmt::format("\nreplay: {}\n", seed.replay);
+  if (!seed.serve.empty()) out += fmt::format("before: {}\n", seed.serve);
   return out;
 }
 

@@ -20,7 +20,7 @@ struct FallenTogether {
 std::string first_invariant(const SeedOutcome& seed);
 /// "server-2 leads in term 5, in which server-1 was elected (at 0m12.345s)".
 std::string first_line(const SeedOutcome& seed);
-/// All that fell, the chain of causes, and how to run it again.
+/// All that fell, its cause, and how to run it again.
 std::string details(const SeedOutcome& seed);
 /// The file and the line that a text begins with, as "a.yaml:3: ..." and "a.yaml:3:7: ..." do.
 struct Spot {

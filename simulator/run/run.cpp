@@ -24,6 +24,7 @@
 #include "simulator/report/trace.hpp"
 #include "simulator/rules/watch/promise_watch.hpp"
 #include "simulator/run/explain.hpp"
+#include "simulator/run/recorders.hpp"
 #include "simulator/run/scripts.hpp"
 #include "simulator/run/unplaced.hpp"
 #include "simulator/run/user.hpp"
@@ -38,28 +39,8 @@ namespace {
 constexpr core::Duration ending_interval{500'000'000};      // how often the ending is looked at
 constexpr core::Duration fingerprint_time{60'000'000'000};  // after a fault, drivers are found again within this time
 constexpr std::size_t most_violations = 10;
-constexpr std::size_t longest_mark = 300;                  // bytes
 constexpr std::uint64_t most_steps_at_moment = 1'000'000;  // and for each node some more:
 constexpr std::uint64_t most_steps_of_node = 100;
-
-class Marker final : public io_sim::Watcher {
- public:
-  Marker(const io_sim::World& world, std::vector<Mark>& marks) : world_(world), marks_(marks) {}
-  void handled(io_sim::NodeId node, io_sim::TrueTime at, const core::world::Event& event,
-               const core::world::Effects& effects) override {
-    std::string text = core::describe::text_of(event);
-    for (const core::world::Effect& effect : effects) {
-      if (text.size() > longest_mark) break;
-      text += " -> " + core::describe::text_of(effect);
-    }
-    if (text.size() > longest_mark) text.replace(longest_mark, std::string::npos, "...");
-    marks_.push_back({world_.trace_hash(), at, node, static_cast<std::uint32_t>(event.index()), std::move(text)});
-  }
-
- private:
-  const io_sim::World& world_;
-  std::vector<Mark>& marks_;
-};
 
 io_sim::Timings timings_of(const DiskPlan& plan, const HostPlan& hosts, io_sim::Stream chance) {
   io_sim::Timings out;
@@ -88,6 +69,7 @@ io_sim::Choices choices_of(const RunOptions& options) {
   io_sim::Choices out =
       options.script == nullptr ? io_sim::Choices(lineage_of(options)) : io_sim::Choices(*options.script);
   if (options.record) out.record();
+  out.set_filter(options.keeps_choice);
   return out;
 }
 
@@ -98,7 +80,7 @@ class Run {
         choices_(choices_of(options)),
         turned_(drawn(scenario, choices_)),
         scenario_(turned_ ? *turned_ : scenario),
-        story_(options.story, options.timeline == nullptr ? nullptr : &story_lines_),
+        story_(options.story, options.timeline == nullptr && options.log == nullptr ? nullptr : &story_lines_),
         world_(choices_, timings_of(scenario_.disks, scenario_.hosts, choices_.stream("world", "disks"))),
         cluster_(world_, scenario_, options.limit, choices_, options.remembers),
         operator_(cluster_, choices_),
@@ -134,6 +116,7 @@ class Run {
     const auto began = std::chrono::steady_clock::now();
     Judging::take();
     watch_world(result);
+    prepare_trial();
     if (enrolments_ && cluster_.regions().size() > 1)
       result.error = scenario_.file + ": a managed cluster cannot federate";
     if (api_users_ && !api_users_->has_acls())
@@ -182,6 +165,7 @@ class Run {
       result.choices = choices_.recorded();
       result.choices_too_long = choices_.too_long();
     }
+    if (options_.log != nullptr) options_.log->story = story_lines_;
     if (recorder_) *options_.timeline = recorder_->finish(std::move(story_lines_), result.violations);
     if (options_.visitor != nullptr) options_.visitor->over(result);
     return result;
@@ -203,6 +187,17 @@ class Run {
     if (options_.visitor != nullptr) options_.visitor->enter({world_, cluster_, choices_, watch_, &user_});
     if (options_.marks != nullptr) world_.watch(&marker_.emplace(world_, *options_.marks));
     if (!options_.trace_file.empty()) world_.watch(&trace_.emplace(world_, options_.trace_file, result.error));
+  }
+
+  void prepare_trial() {
+    director_->keeps = options_.keeps_operation;
+    if (options_.log != nullptr) director_->keeps = step_log_.filter(options_.keeps_operation);
+    for (GeneratedSteps& steps : generated_) steps.keeps = director_->keeps;
+    if (options_.judged_expectations) expectations_.judge_only(*options_.judged_expectations);
+    if (!options_.other_timing) return;
+    const auto vary = [this] { choices_.vary_timing(options_.other_timing->number); };
+    if (options_.other_timing->from == core::Duration{}) return vary();  // before the first agent starts
+    world_.at(TrueTime{} + options_.other_timing->from, vary);
   }
 
   void committed(const checkers::Commit& commit) {
@@ -234,7 +229,7 @@ class Run {
   void judge_placements(RunResult& result) const {
     checkers::UnplacedJobs::Judged judged = unplaced_.judge();
     for (std::string& what : judged.failed_expectations)
-      if (result.violations.size() < most_violations)
+      if (result.violations.size() < most_violations && !options_.judged_expectations)
         result.violations.push_back({"EXPECT", world_.now(), std::move(what)});
     for (const auto& [file, why] : director_->submitted_files()) {
       const std::string key = "file " + file;
@@ -295,6 +290,7 @@ class Run {
     constexpr std::uint64_t steps_between_looks = 256;  // at the real clock
     while (world_.next() <= in_this_phase(until)) {
       world_.step();
+      step_log_.end_step();
       if (!time_passes(result)) return false;
       if (options_.visitor != nullptr && !options_.visitor->passed()) {
         stopped_ = true;
@@ -465,6 +461,7 @@ class Run {
   std::vector<StoryLine> story_lines_;
   Story story_;
   io_sim::World world_;
+  StepLog step_log_{options_.log, world_, story_lines_};
   Cluster cluster_;
   Operator operator_;
   FaultTimes faults_;

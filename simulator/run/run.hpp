@@ -7,6 +7,7 @@
 #include <cstdio>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -57,6 +58,23 @@ struct Future {
   std::optional<std::chrono::seconds> until{};  // ends faults and workload, if that is before the scenario's `until`
 };
 
+/// From `from` on, delays and losses are drawn anew. Faults and workloads draw as before.
+struct OtherTiming {
+  std::uint64_t number = 0;
+  core::Duration from{};
+};
+
+/// The story of a run, and where its operations are in it.
+struct RunLog {
+  struct Step {
+    Operation operation;
+    io_sim::TrueTime at;
+    std::optional<std::size_t> line{};  // of the story; empty if it does not tell of this operation
+  };
+  std::vector<StoryLine> story;
+  std::vector<Step> steps;
+};
+
 struct RunOptions {
   std::uint64_t seed = 1;
   io_sim::Lineage descent;                 // further seeds, each of which makes some of the choices anew
@@ -76,6 +94,11 @@ struct RunOptions {
   std::optional<core::Duration> until{};  // ends faults and workload, if that is before the scenario's `until`
   /// Called after each event before `until`. Once it returns a future, the run continues as that future.
   std::function<std::optional<Future>(const io_sim::World&, const coverage::Coverage&)> branch{};
+  OperationFilter keeps_operation{};    // is asked about each operation that `only` allows
+  io_sim::ChoiceFilter keeps_choice{};  // with `script`
+  std::optional<OtherTiming> other_timing{};
+  std::optional<std::set<std::size_t>> judged_expectations{};  // indexes into the scenario's `expect`; default: all
+  RunLog* log = nullptr;
   const UserInput* user = nullptr;  // null: none
 };
 

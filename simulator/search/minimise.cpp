@@ -1,193 +1,140 @@
 #include "simulator/search/minimise.hpp"
 
 #include <algorithm>
-#include <map>
+#include <set>
 #include <string_view>
 
-#include "simulator/search/ddmin.hpp"
+#include "simulator/search/operation_role.hpp"
+#include "simulator/search/sweep.hpp"
 
 namespace simulator::search {
 namespace {
 
-using Wall = std::chrono::steady_clock;
-
-// How much later than the smallest known run a smaller one may fall.
+// How much later than the smallest known run a smaller one may fail.
 constexpr core::Duration later_by{5'000'000'000};
-
-std::string_view purpose_of(std::string_view stream) { return stream.substr(0, stream.find('/')); }
-
-// What is not an entry of the timeline is a nemesis.
-bool is_fault(const Scenario& scenario, const Operation& operation) {
-  if (operation.entry >= scenario.timeline.size()) return true;
-  const Action& action = scenario.timeline[operation.entry].action;
-  return !core::base::holds_alternative<RunJob>(action) && !core::base::holds_alternative<StopJob>(action) &&
-         !core::base::holds_alternative<OperatorCommand>(action) && !core::base::holds_alternative<ConsulKey>(action) &&
-         !core::base::holds_alternative<LookUpService>(action) && !core::base::holds_alternative<RebalanceJobs>(action);
-}
 
 class Minimiser {
  public:
-  Minimiser(const Subject& subject, std::string invariant, Wall::time_point deadline,
-            const std::atomic<bool>* interrupted)
-      : subject_(subject), invariant_(std::move(invariant)), deadline_(deadline), interrupted_(interrupted) {}
+  Minimiser(const Subject& subject, std::string invariant, const TrialBudget& budget)
+      : subject_(subject), invariant_(std::move(invariant)), budget_(budget) {}
 
-  // Whether the whole case falls, however long that takes: what is kept must have been seen to.
-  bool whole_falls(const Case& whole) { return try_out(whole, std::nullopt); }
+  // Has no time limit, because a saved run must have been seen to fail.
+  bool whole_fails(const Case& whole) {
+    ++budget_.runs;
+    return adopt(subject_.run(options_of(whole)));
+  }
 
+  // Trying every number again costs more than all the rest, so it is done only after a round that gained much.
   void run() {
-    for (bool smaller = true; smaller && !over();) {
+    drop_events_and_nodes();
+    for (bool is_worth_more = true; is_worth_more && !budget_.is_spent;) {
       const Case before = case_;
-      drop_operations();
-      drop_nodes();
-      drop_streams();
-      drop_choices();
-      smaller = !(case_ == before);
+      drop(Sweep::Part::purpose);
+      drop(Sweep::Part::stream);
+      const std::size_t numbers = count({.part = Sweep::Part::number});
+      drop(Sweep::Part::number);
+      if (case_ == before) return;
+      is_worth_more = drop_events_and_nodes() || 2 * count({.part = Sweep::Part::number}) < numbers;
     }
   }
 
-  Minimised result() && { return {std::move(case_), std::move(*best_), runs_, 0, time_over_}; }
+  Minimised result() && { return {std::move(case_), std::move(*best_), budget_.runs, 0, budget_.is_spent}; }
 
  private:
-  bool over() {
-    time_over_ = time_over_ || Wall::now() >= deadline_ || (interrupted_ != nullptr && *interrupted_);
-    return time_over_;
-  }
-
-  bool falls(const Case& candidate) {
-    if (over()) return false;
-    const bool fell = try_out(candidate, deadline_);
-    if (!fell) over();  // it may have been given up
-    return fell;
-  }
-
-  // Whether the case falls in the same way. If so it is the best so far, without what it did not use.
-  bool try_out(const Case& candidate, std::optional<Wall::time_point> deadline) {
-    ++runs_;
+  RunOptions options_of(const Case& candidate) const {
     RunOptions options = options_for(candidate);
     options.record = true;
-    options.deadline = deadline;
-    if (deadline) options.give_up = interrupted_;
-    // What falls while the run goes on, falls in a smaller run at about the same time; what falls at the end needs one.
+    // What fails while faults last does so at about the same time in a smaller run. What fails at the end needs one.
     if (best_ && best_->violations[0].at < TrueTime{} + candidate.until.value_or(subject_.scenario.until))
       options.stop_at = best_->violations[0].at - TrueTime{} + later_by;
-    RunResult result = subject_.run(options);
-    if (result.verdict != Verdict::fell || result.violations[0].invariant != invariant_ || result.choices_too_long)
-      return false;
+    return options;
+  }
+
+  bool fails(const RunResult& result) const {
+    return result.verdict == Verdict::fell && result.violations[0].invariant == invariant_ && !result.choices_too_long;
+  }
+
+  // A run that fails in the same way is the best so far, without what it did not use.
+  bool adopt(RunResult result) {
+    if (!fails(result)) return false;
     case_ = case_of(result);
     best_ = std::move(result);
     return true;
   }
 
-  // What is expected of a job, or asked about it, falls by itself where the job is not run, or has nowhere to run.
+  // What is expected of a job, or asked about it, fails by itself where the job is not run, or has nowhere to run.
   bool needs_its_jobs() const { return invariant_ == "EXPECT" || invariant_ == "COMMAND"; }
 
-  void drop_operations() {
-    std::vector<Operation> all;
-    Operations needed;
-    for (const Operation& operation : *case_.only) {
-      const bool stays = needs_its_jobs() && !is_fault(subject_.scenario, operation);
-      if (stays)
-        needed.insert(operation);
-      else
-        all.push_back(operation);
+  std::size_t count(const Sweep& sweep) const {
+    if (sweep.part == Sweep::Part::operation)
+      return std::ranges::count_if(*case_.only, [&](const Operation& one) { return !sweep.fixed.contains(one); });
+    if (sweep.part == Sweep::Part::stream) return case_.choices.size();
+    std::set<std::string_view> purposes;
+    std::size_t numbers = 0;
+    for (const auto& [name, values] : case_.choices) {
+      purposes.insert(std::string_view(name).substr(0, name.find('/')));
+      numbers += values.size() - std::ranges::count(values, 0U);
     }
-    ddmin(all, [&](const std::vector<Operation>& kept) {
-      if (over()) return false;
-      Case candidate = case_;
-      candidate.only = needed;
-      // A smaller run may have fallen before some of them were carried out.
-      for (const Operation& operation : kept)
-        if (case_.only->contains(operation)) candidate.only->insert(operation);
-      return candidate == case_ || falls(candidate);
-    });
+    return sweep.part == Sweep::Part::purpose ? purposes.size() : numbers;
   }
 
-  void drop_nodes() {
-    if (needs_its_jobs()) return;
-    drop_some(case_.limit.clients, 0);
-    drop_some(case_.limit.servers, 1);
+  // Sweeps with ever smaller chunks. Chunks of two or three would cost nearly as much as single parts.
+  void drop(Sweep::Part part) {
+    constexpr std::size_t ratio = 4;
+    Sweep sweep{.part = part, .accepts = [this](const RunResult& result) { return fails(result); }};
+    for (const Operation& operation : *case_.only)
+      if (needs_its_jobs() && role_of(subject_.scenario, operation) == OperationRole::setup)
+        sweep.fixed.insert(operation);
+    sweep.parts = count(sweep);
+    sweep.chunk = part == Sweep::Part::purpose ? 1 : sweep.parts;
+    while (sweep.parts > 0 && !budget_.is_spent) {
+      if (auto smaller = run_sweep(subject_, options_of(case_), sweep, budget_)) adopt(std::move(*smaller));
+      if (sweep.chunk == 1) return;
+      sweep.parts = count(sweep);
+      sweep.chunk = (std::min(sweep.chunk, sweep.parts) + ratio - 1) / ratio;
+      if (sweep.chunk < ratio) sweep.chunk = 1;
+    }
+  }
+
+  // Returns whether any could be dropped.
+  bool drop_events_and_nodes() {
+    const Case before = case_;
+    drop(Sweep::Part::operation);
+    if (!needs_its_jobs()) {
+      drop_some(&NodeLimit::clients, 0);
+      drop_some(&NodeLimit::servers, 1);
+    }
+    return !(case_ == before);
   }
 
   // The least number that will do, found from below: few nodes make quick runs.
-  void drop_some(std::optional<std::size_t>& of, std::size_t least) {
-    const bool servers = &of == &case_.limit.servers;
-    const std::size_t most = of.value_or(0);
-    for (std::size_t count = least; count < most; count = count < 4 ? count + 1 : count * 2) {
+  void drop_some(std::optional<std::size_t> NodeLimit::* of, std::size_t least) {
+    const std::size_t most = (case_.limit.*of).value_or(0);
+    for (std::size_t nodes = least; nodes < most && budget_.take_run(); nodes = nodes < 4 ? nodes + 1 : nodes * 2) {
       Case candidate = case_;
-      (servers ? candidate.limit.servers : candidate.limit.clients) = count;
-      if (falls(candidate)) return;
-    }
-  }
-
-  // Whole streams to the simplest: first all of one purpose, then one by one.
-  void drop_streams() {
-    std::map<std::string_view, std::size_t> purposes;
-    const io_sim::Script all = case_.choices;
-    for (const auto& [name, values] : all) purposes[purpose_of(name)] += values.size();
-    for (const auto& [purpose, size] : purposes) {
-      Case candidate = case_;
-      std::erase_if(candidate.choices, [&, which = purpose](const auto& s) { return purpose_of(s.first) == which; });
-      if (candidate.choices.size() < case_.choices.size()) falls(candidate);
-    }
-    std::vector<std::string> names;
-    for (const auto& [name, values] : case_.choices) names.push_back(name);
-    ddmin(names, [&](const std::vector<std::string>& kept) {
-      if (over()) return false;
-      Case candidate = case_;
-      candidate.choices.clear();
-      for (const std::string& name : kept)
-        if (const auto values = case_.choices.find(name); values != case_.choices.end())
-          candidate.choices.insert(*values);
-      return candidate == case_ || falls(candidate);
-    });
-  }
-
-  // Single numbers to 0, stream by stream, the longest first.
-  void drop_choices() {
-    std::vector<std::string> names;
-    for (const auto& [name, values] : case_.choices) names.push_back(name);
-    std::stable_sort(names.begin(), names.end(), [&, all = case_.choices](const auto& a, const auto& b) {
-      return all.at(a).size() > all.at(b).size();
-    });
-    for (const std::string& name : names) {
-      const auto stream = case_.choices.find(name);
-      if (stream == case_.choices.end()) continue;
-      std::vector<std::size_t> used;
-      for (std::size_t i = 0; i < stream->second.size(); ++i)
-        if (stream->second[i] != 0) used.push_back(i);
-      const io_sim::Values before = stream->second;
-      ddmin(used, [&](const std::vector<std::size_t>& kept) {
-        if (over()) return false;
-        Case candidate = case_;
-        io_sim::Values values(kept.empty() ? 0 : kept.back() + 1);
-        for (const std::size_t i : kept) values[i] = before[i];
-        candidate.choices[name] = std::move(values);
-        return falls(candidate);
-      });
-      if (time_over_) return;
+      candidate.limit.*of = nodes;
+      if (adopt(subject_.run(budget_.limited(options_of(candidate))))) return;
+      budget_.check_time();
     }
   }
 
   const Subject& subject_;
   std::string invariant_;
-  Wall::time_point deadline_;
-  const std::atomic<bool>* interrupted_;
+  TrialBudget budget_;
   Case case_;
   std::optional<RunResult> best_;
-  std::uint64_t runs_ = 0;
-  bool time_over_ = false;
 };
 
 }  // namespace
 
 std::optional<Minimised> minimise(const Subject& subject, const Case& failing, const std::string& invariant,
                                   std::chrono::nanoseconds time, const std::atomic<bool>* interrupted) {
-  const auto began = Wall::now();
-  Minimiser minimiser(subject, invariant, began + time, interrupted);
-  if (!minimiser.whole_falls(failing)) return std::nullopt;
+  const auto began = std::chrono::steady_clock::now();
+  Minimiser minimiser(subject, invariant, {.deadline = began + time, .interrupted = interrupted});
+  if (!minimiser.whole_fails(failing)) return std::nullopt;
   minimiser.run();
   Minimised out = std::move(minimiser).result();
-  out.wall_seconds = std::chrono::duration<double>(Wall::now() - began).count();
+  out.wall_seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
   return out;
 }
 

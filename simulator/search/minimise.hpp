@@ -22,7 +22,7 @@ struct Minimised {
 /// Begins with the recorded choices of a run that fell, and runs them once however long that takes; what is tried after
 /// that ends with the time. Nothing when they do not lead to the same fall again, which no
 /// run of the simulator should do. The smallest case always falls: it is the last one that was seen to.
-/// It ends early, too, when `interrupted` is set.
+/// It ends early, too, when `interrupted` is set. It forks if the process has no other thread (sweep.hpp).
 std::optional<Minimised> minimise(const Subject& subject, const Case& failing, const std::string& invariant,
                                   std::chrono::nanoseconds time, const std::atomic<bool>* interrupted = nullptr);
 

@@ -26,6 +26,7 @@ RunResult Subject::run(const RunOptions& options) const {
   if (world == nullptr) return run_once(scenario, options);
   auto choices = options.script != nullptr ? io_sim::Choices(*options.script) : io_sim::Choices(options.seed);
   if (options.record) choices.record();
+  choices.set_filter(options.keeps_choice);
   Judging::take();
   const auto began = std::chrono::steady_clock::now();
   const worlds::Outcome outcome =

@@ -21,7 +21,7 @@ struct Subject {
     scenario.name = scenario.file = small.name;
   }
 
-  /// A small world uses only the options `seed`, `script`, `record` and `story`.
+  /// A small world uses only the options `seed`, `script`, `keeps_choice`, `record` and `story`.
   RunResult run(const RunOptions& options) const;
 
   Scenario scenario;  // for a small world, only the name is set

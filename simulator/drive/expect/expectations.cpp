@@ -87,7 +87,9 @@ void Expectations::fall(std::string what) {
 }
 
 void Expectations::fall(const Expectation& expectation, const std::string& what) {
-  if (!fallen_) fallen_entry_ = static_cast<std::size_t>(&expectation - scenario_.expect.data());
+  const auto entry = static_cast<std::size_t>(&expectation - scenario_.expect.data());
+  if (judged_ && !judged_->contains(entry)) return;
+  if (!fallen_) fallen_entry_ = entry;
   fall(fmt::format("{}: {}", scenario_.line_of(expectation.place), what));
 }
 
@@ -228,8 +230,10 @@ std::vector<std::string> Expectations::missing() const {
 
 std::map<std::size_t, std::string> Expectations::missing_entries() const {
   std::map<std::size_t, std::string> out;
-  for (std::size_t i = 0; i < scenario_.expect.size(); ++i)
+  for (std::size_t i = 0; i < scenario_.expect.size(); ++i) {
+    if (judged_ && !judged_->contains(i)) continue;
     if (auto wrong = wrong_at_the_end(scenario_.expect[i], progress_[i])) out[i] = std::move(*wrong);
+  }
   return out;
 }
 

@@ -3,6 +3,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,8 @@ class Expectations final : public io_sim::Watcher {
   void fall(std::string what);
   /// Names what the visitors have seen so far, which must outlive this object.
   void set_visits(const VisitsByName& visits) { visits_ = &visits; }
+  /// From now on, only these entries of `expect` can fail.
+  void judge_only(std::set<std::size_t> entries) { judged_ = std::move(entries); }
   /// What does not hold at the end, or not yet.
   std::vector<std::string> missing() const;
   /// The same, by the index of each entry.
@@ -56,6 +59,7 @@ class Expectations final : public io_sim::Watcher {
   Cluster& cluster_;
   const Scenario& scenario_;
   std::vector<Progress> progress_;  // by expectation
+  std::optional<std::set<std::size_t>> judged_;
   std::optional<std::string> fallen_;
   std::optional<std::size_t> fallen_entry_;
   TrueTime looked_;

@@ -130,7 +130,7 @@ void Director::perform(const Action& action, Operation operation, Doing doing) {
   // What is left out counts too: no other job is called otherwise for it.
   if (core::base::holds_alternative<RunJob>(action)) ++last_job_;
   lasts_on_ = false;
-  if (only_ == nullptr || only_->contains(operation)) {
+  if ((only_ == nullptr || only_->contains(operation)) && (!keeps || keeps(operation))) {
     carried_out_.push_back(operation);
     it_ = doing.it;
     if (breaks_something(action)) {

@@ -65,6 +65,8 @@ class Director {
   /// Whether such a command still runs, or an expensive request must still be answered: the run waits for them.
   bool awaits_command() const;
 
+  OperationFilter keeps;  // optional
+
  private:
   using Pair = std::pair<NodeId, NodeId>;
   // How an action is carried out: for how long, to whom it is tied, and who hears of its end.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <set>
 #include <string>
@@ -15,6 +16,8 @@ struct Operation {
   friend auto operator<=>(const Operation&, const Operation&) = default;
 };
 using Operations = std::set<Operation>;
+/// Is called right before an operation. If it returns false, the operation is left out.
+using OperationFilter = std::function<bool(Operation)>;
 
 /// "3.0".
 std::string text_of(const Operation& operation);

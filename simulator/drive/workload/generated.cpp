@@ -51,7 +51,7 @@ void GeneratedSteps::end() {
 }
 
 void GeneratedSteps::take_step(Operation operation) {
-  if (is_over_ || (only_ != nullptr && !only_->contains(operation))) return;
+  if (is_over_ || (only_ != nullptr && !only_->contains(operation)) || (keeps && !keeps(operation))) return;
   carried_out_.push_back(operation);
   for (std::uint64_t number = 0; number < scenario_.workload->filler; ++number)
     api_.request_once("PUT", "/v1/namespace/filler", R"({"Name":"filler"})", [](const auto&) {});

@@ -31,6 +31,8 @@ class GeneratedSteps {
   void end();
   const std::vector<Operation>& carried_out() const { return carried_out_; }
 
+  OperationFilter keeps;  // optional
+
  private:
   void take_step(Operation operation);
   void carry_out(std::monostate) {}

@@ -1,4 +1,4 @@
-// What stands beside the picture: the story, the chain of causes, the facts; and the state at a moment.
+// What stands beside the picture: the story, the cause, the facts; and the state at a moment.
 
 const element = (name, attributes = {}, ...children) => {
   const made = document.createElement(name);
@@ -53,14 +53,16 @@ function fillStory() {
 const edges = { message: "sent", disk: "completes the disk write from", computation: "result of the computation started at", task: "a task that was started at", timer: "a timer set at", earlier: "follows from the node's state at", none: "" };
 function fillCause() {
   const panel = element("div", { class: "panel" });
-  if (!run.causes.length) {
-    panel.append(element("p", { text: run.violations.length
-      ? "This failure was detected at the end of the run, so no single event caused it. The last lines of the story show what the cluster was doing."
-      : "No invariant failed." }));
-    byId("tab-cause").disabled = !run.violations.length;
-  } else {
-    panel.append(element("p", { text: "Events are listed from the failure back to its cause. Each message is followed by the event that sent it." }));
+  byId("tab-cause").disabled = !run.violations.length;
+  for (const paragraph of run.proof) {
+    const lines = paragraph.lines.map(line => element("li", {},
+      element("button", { onclick: () => { view.at = Math.min(line.at, end); view.step = null; reach(view.at); } },
+        element("time", { text: clock(line.at) }),
+        element("span", {}, line.what, element("small", { text: line.place })))));
+    panel.append(element("p", { text: paragraph.text }));
+    if (lines.length) panel.append(element("ol", { class: "steps proof" }, ...lines));
   }
+  if (run.serve) panel.append(element("h2", { text: "The moment before" }), element("code", { class: "serve", text: run.serve }));
   run.causes.forEach((chain, c) => {
     const list = element("ol", { class: "steps" });
     chain.steps.forEach((step, i) => {

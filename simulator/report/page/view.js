@@ -71,6 +71,8 @@ function showViolation() {
     show(at - 20e6, at + 1e6);
     choose(story.length - run.violations.length);
   }
+  openTab("cause");
+  byId("cause-panel").firstChild.scrollIntoView({ block: "start" });
 }
 
 function openTab(name) {
@@ -290,7 +292,7 @@ function begin() {
   byId("overview").setAttribute("aria-label", `The whole run: ${counted(reigns.length, "leadership")}, ${counted(run.bands.length, "fault")}, ${counted(run.violations.length, "violation")}. The Run tab lists the leaders, and the Story tab lists the faults.`);
   byId("head").setAttribute("aria-label", "Time, leaders and faults");
   new ResizeObserver(redraw).observe(byId("picture"));
-  if (run.causes.length) showViolation(), show(0, end);
+  if (run.violations.length) showViolation(), show(0, end);
   redraw();
   byId("scroll").focus({ preventScroll: true });
   document.documentElement.dataset.ready = "true";

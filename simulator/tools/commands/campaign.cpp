@@ -16,6 +16,7 @@
 #include "simulator/search/keep.hpp"
 #include "simulator/search/shards/shards.hpp"
 #include "simulator/tools/commands/commands.hpp"
+#include "simulator/tools/commands/failure_cause.hpp"
 #include "simulator/tools/commands/interrupt.hpp"
 #include "simulator/tools/commands/progress.hpp"
 #include "simulator/tools/commands/run_settings.hpp"
@@ -26,12 +27,15 @@ namespace {
 constexpr std::size_t most_kept = 5;  // failures of different causes that are cut down and saved
 
 std::string run_command(const RunSettings& settings, const Scenario& scenario, const std::string& seed) {
-  return fmt::format("{} run {} --seed {}{}", settings.program, scenario.file, seed,
-                     settings.mutant.empty() ? "" : " --mutant " + settings.mutant);
+  return fmt::format("{} run {}", settings.program, run_arguments(scenario, seed, settings.mutant));
 }
 
 std::string run_command(const RunSettings& settings, const Scenario& scenario, const RunResult& result) {
   return run_command(settings, scenario, Seed::of(result).text());
+}
+
+std::string serve_seed_command(const RunSettings& settings, const Scenario& scenario, const RunResult& failed) {
+  return serve_command(settings.program, run_arguments(scenario, Seed::of(failed).text(), settings.mutant), failed);
 }
 
 search::HuntOptions options_of(const RunSettings& settings) {
@@ -76,11 +80,11 @@ void print_tally(const search::Tally& tally, bool all_points) {
     fmt::print("  {:>8} times in {:>6}  {}\n", tally.totals.at(name), counted(runs, "run"), name);
 }
 
-// The same run once more, watched: what the reports tell of a failure.
-report::SeedOutcome look_again(const RunSettings& settings, const Scenario& scenario, const search::Failure& failure,
-                               std::string replay, report::Timeline& timeline) {
-  if (any_report(settings.reports)) run_once(scenario, Seed::of(failure.result).applied_to({.timeline = &timeline}));
-  report::SeedOutcome out = outcome_of(failure.result, timeline, std::move(replay));
+report::SeedOutcome outcome_of_failure(const RunSettings& settings, const Scenario& scenario,
+                                       const search::Failure& failure, const ExaminedFailure& examined) {
+  report::SeedOutcome out = outcome_of(failure.result, {}, examined.replay);
+  if (failure.difference.empty())
+    add_cause(out, examined.proof, serve_seed_command(settings, scenario, failure.result));
   if (!failure.difference.empty()) out.how = report::SeedOutcome::How::not_deterministic;
   out.difference = failure.difference;
   return out;
@@ -130,7 +134,7 @@ void print_gaps(const search::Tally& tally, const Gaps& gaps) {
 
 // All reports of the campaign; the page is of the first run that fell, or of the first run of all.
 bool report_campaign(const RunSettings& settings, const std::vector<Scenario>& scenarios, const search::Hunted& hunted,
-                     const std::vector<Gaps>& gaps, const std::vector<std::string>& replays) {
+                     const std::vector<Gaps>& gaps, const std::vector<ExaminedFailure>& examined) {
   if (!any_report(settings.reports) && scenarios.size() == 1) return true;
   report::Report report{NOMAD_VERSION, {}};
   for (std::size_t i = 0; i < scenarios.size(); ++i) {
@@ -145,11 +149,12 @@ bool report_campaign(const RunSettings& settings, const std::vector<Scenario>& s
     const search::Group& group = hunted.groups[i];
     const Scenario& scenario = scenarios[group.first.scenario];
     report::ScenarioOutcome& into = report.scenarios[group.first.scenario];
-    const std::string replay = i < replays.size() ? replays[i] : run_command(settings, scenario, group.first.result);
-    report::Timeline timeline;
-    into.kept.push_back(look_again(settings, scenario, group.first, replay, timeline));
+    into.kept.push_back(outcome_of_failure(settings, scenario, group.first, examined[i]));
     into.kept.back().runs = group.count;
-    if (i == 0) written = write_page(settings.reports, timeline, into, into.kept.back());
+    if (i > 0 || settings.reports.html.empty()) continue;
+    report::Timeline timeline;
+    run_once(scenario, Seed::of(group.first.result).applied_to({.timeline = &timeline}));
+    written = write_page(settings.reports, timeline, into, into.kept.back());
   }
   if (hunted.groups.empty() && !settings.reports.html.empty()) {
     report::Timeline timeline;
@@ -200,16 +205,16 @@ class Campaign {
   int carry_out() {
     const search::Hunted hunted = settings_.cluster ? run_on_cluster() : run_here();
     progress_.clear();
-    std::vector<std::string> replays;
+    std::vector<ExaminedFailure> examined;
     if (hunted.error.empty() || settings_.cluster)  // what a cluster found before it failed is still worth keeping
-      for (const search::Group& group : hunted.groups) replays.push_back(tell(group, replays.size() < most_kept));
+      for (const search::Group& group : hunted.groups) examined.push_back(tell(group, examined.size() < most_kept));
     if (!hunted.error.empty()) {
       const report::ScenarioOutcome wrong = outcome_of_wrong(scenarios_[hunted.wrong_scenario].file, hunted.error);
       return refuse_scenarios(settings_.reports, {wrong});
     }
     const std::vector<Gaps> gaps = gaps_of(settings_, scenarios_, hunted);
     print_sums(hunted, gaps);
-    if (!report_campaign(settings_, scenarios_, hunted, gaps, replays)) return exit_scenario;
+    if (!report_campaign(settings_, scenarios_, hunted, gaps, examined)) return exit_scenario;
     if (hunted.time_over && options_.seeds) fmt::print("the time limit was reached before all seeds were run\n");
     if (hunted.interrupted) fmt::print("interrupted before all runs finished\n");
     return exit_code(hunted, std::ranges::any_of(gaps, &Gaps::any), options_.seeds.has_value());
@@ -251,17 +256,19 @@ class Campaign {
     std::fflush(stdout);
   }
 
-  // The command that replays it.
-  std::string tell(const search::Group& group, bool is_kept) {
+  ExaminedFailure tell(const search::Group& group, bool is_kept) {
     const search::Failure& first = group.first;
     const Scenario& scenario = scenarios_[first.scenario];
     fmt::print("{}\n", headline(scenario, first, group.count));
-    if (!first.difference.empty() || !is_kept) return run_command(settings_, scenario, first.result);
-    if (!interrupt_.flag()) return keep_failure(settings_, scenario, first.result, &interrupt_.flag());
+    if (!first.difference.empty() || !is_kept)
+      return {run_command(settings_, scenario, first.result),
+              {.remark = fmt::format("a campaign examines only {} failures; run this seed alone", most_kept)}};
+    if (!interrupt_.flag()) return examine_failure(settings_, scenario, first.result, &interrupt_.flag());
+    const report::Proof none{.remark = "the campaign was interrupted"};
     const auto kept = kept_.find({first.scenario, first.result.lineage});
-    if (kept == kept_.end()) return keep_whole(scenario, first.result);
+    if (kept == kept_.end()) return {keep_whole(scenario, first.result), none};
     fmt::print("  replay: {}\n", kept->second);
-    return kept->second;
+    return {kept->second, none};
   }
 
   std::string keep_whole(const Scenario& scenario, const RunResult& failed) const {
@@ -309,8 +316,17 @@ std::string keep_failure(const RunSettings& settings, const Scenario& scenario, 
   else
     fmt::print(told, "  not saved: {}\n", kept.error());
   const std::string whole = run_command(settings, scenario, failed);
-  fmt::print(told, "  whole:  {}\n", whole);
+  fmt::print(told, "  whole:  {}\n  before: {}\n", whole, serve_seed_command(settings, scenario, failed));
   return kept ? fmt::format("{} replay {}", settings.program, kept->path) : whole;
+}
+
+ExaminedFailure examine_failure(RunSettings settings, const Scenario& scenario, const RunResult& failed,
+                                const std::atomic<bool>* interrupted) {
+  std::FILE* const told = told_beside(settings.trace_file);
+  std::fflush(told);
+  report::Proof proof = prove_seed(scenario, failed, settings.cause_runs, settings.shrink_time, interrupted);
+  fmt::print(told, "{}", cause_lines(proof));
+  return {keep_failure(settings, scenario, failed, interrupted), std::move(proof)};
 }
 
 int run_campaign(const RunSettings& settings, const std::vector<Scenario>& scenarios) {

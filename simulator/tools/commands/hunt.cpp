@@ -15,6 +15,7 @@
 #include "simulator/search/time_shares.hpp"
 #include "simulator/tools/commands/cluster_options.hpp"
 #include "simulator/tools/commands/commands.hpp"
+#include "simulator/tools/commands/failure_cause.hpp"
 #include "simulator/tools/commands/interrupt.hpp"
 #include "simulator/tools/commands/mutant_option.hpp"
 #include "simulator/tools/commands/progress.hpp"
@@ -159,12 +160,20 @@ class Hunter {
   }
 
   std::string keep(const search::Subject& subject, const RunResult& failed) const {
-    const auto kept =
-        search::keep(subject, failed, {settings_.folder, settings_.shrink_time, settings_.mutant, &interrupt_.flag()});
+    core::Duration time = settings_.shrink_time;
+    std::string cause;
+    std::string serve;
+    if (subject.world == nullptr) {  // a small world's shrunk history is its cause
+      cause = cause_lines(prove_seed(subject.scenario, failed, settings_.cause_runs, time, &interrupt_.flag()));
+      const std::string run = run_arguments(subject.scenario, std::to_string(failed.seed), settings_.mutant);
+      serve = fmt::format("  before: {}\n", serve_command(settings_.program, run, failed));
+    }
+    const auto kept = search::keep(subject, failed, {settings_.folder, time, settings_.mutant, &interrupt_.flag()});
     return fmt::format(
-        "{}: seed {}: {}: {}\n  {}\n", subject.scenario.name, failed.seed, failed.violations[0].invariant,
-        failed.violations[0].what,
-        kept ? fmt::format("replay: {} replay {}", settings_.program, kept->path) : "not saved: " + kept.error());
+        "{}: seed {}: {}: {}\n{}  {}\n{}", subject.scenario.name, failed.seed, failed.violations[0].invariant,
+        failed.violations[0].what, cause,
+        kept ? fmt::format("replay: {} replay {}", settings_.program, kept->path) : "not saved: " + kept.error(),
+        serve);
   }
 
   void print_counts(const Judgements& counts) const {
@@ -214,7 +223,9 @@ int hunt(const Invocation& invocation) {
   options.number("--seed", settings.seed[0], "N", "the first seed (default: random)");
   options.number("--jobs", settings.jobs, "N", "number of threads on this machine (default: all cores)", 1, 1024);
   options.flag("--stop-at-first", settings.stop_at_first, "stop after the first failure");
-  options.duration("--shrink-time", settings.shrink_time, "T", "time limit for minimising a failure (default: 20s)");
+  options.duration("--shrink-time", settings.shrink_time, "T",
+                   "time limit for proving a failure's cause and minimising it (default: 20s)");
+  add_cause_option(options, settings.cause_runs);
   std::size_t per_cause = 1;
   options.number("--per-cause", per_cause, "N", "how many failures with the same message to save (default: 1)", 1,
                  1000);

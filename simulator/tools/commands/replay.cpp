@@ -12,6 +12,7 @@
 #include "simulator/rules/table.hpp"
 #include "simulator/search/build_id.hpp"
 #include "simulator/tools/commands/commands.hpp"
+#include "simulator/tools/commands/failure_cause.hpp"
 #include "simulator/tools/commands/replay_input.hpp"
 #include "simulator/tools/commands/reporting.hpp"
 #include "simulator/tools/records/replay.hpp"
@@ -19,11 +20,15 @@
 namespace simulator::commands {
 namespace {
 
+constexpr core::Duration replay_cause_time = std::chrono::seconds(10);
+
 struct ReplaySettings {
   std::optional<core::Duration> until;  // none: to the end
   std::string trace_file;
   bool quiet = false;
   std::string page;
+  std::string program;
+  std::optional<std::uint64_t> cause_runs;
 };
 
 // By its beginning; what is called one and is none is told so.
@@ -90,10 +95,20 @@ int replay_kept_run(const std::string& path, const ReplaySettings& settings) {
     fmt::print(told, "{:>12}  {} fell: {}\n", time_text(violation.at), violation.invariant, violation.what);
   fmt::print(told, "{}: {}  trace {:016x}\n", subject.scenario.name, verdict_word(result), result.trace_hash);
   print_unplaced(result, settings.quiet, told);
+  const bool has_cause = result.verdict == Verdict::fell && subject.world == nullptr &&
+                         (!settings.quiet || !settings.page.empty() || settings.cause_runs);
+  report::Proof proof;
+  if (has_cause) {
+    std::fflush(told);
+    proof =
+        prove_run(subject.scenario, search::options_for(input->file.played), {settings.cause_runs, replay_cause_time});
+    fmt::print(told, "{}  before: {}\n", cause_lines(proof), serve_command(settings.program, path, result));
+  }
   if (!settings.page.empty()) {
     report::ScenarioOutcome scenario = outcome_of(subject.scenario);
     report::SeedOutcome seed = outcome_of(result, timeline, fmt::format("nomad-sim replay {}", path));
     seed.seed.clear();
+    if (has_cause) add_cause(seed, std::move(proof), serve_command("nomad-sim", path, result));
     add_only_run(scenario, seed, result);
     if (!write_page({.html = settings.page}, timeline, scenario, seed)) return exit_scenario;
   }
@@ -111,7 +126,7 @@ int worse_exit(int one, int other) {
 }  // namespace
 
 int replay(const Invocation& invocation) {
-  ReplaySettings settings;
+  ReplaySettings settings{.program = invocation.program};
   Options options("replay FILE... [options]",
                   "Reproduce a failed run from its replay file, or replay recordings from `nomad agent -record "
                   "FILE`.\nFor recordings, check that each agent behaves as recorded and that Raft's invariants "
@@ -121,7 +136,8 @@ int replay(const Invocation& invocation) {
   options.optional_text("--trace", settings.trace_file, "FILE", screen,
                         "write every event and effect as JSON lines to FILE or standard output (scenarios only)");
   options.text("--html", settings.page, "FILE", "write an HTML report of the run (scenarios only)");
-  options.flag("--quiet", settings.quiet, "omit the story of the run");
+  options.flag("--quiet", settings.quiet, "omit the story of the run, and the cause of its failure");
+  add_cause_option(options, settings.cause_runs);
   const auto files = options.parse(invocation.arguments);
   if (!files) return refuse("replay", files.error());
   if (options.help_asked()) {
@@ -133,7 +149,7 @@ int replay(const Invocation& invocation) {
   std::vector<std::string> kept;
   std::vector<std::string> recordings;  // are compared with each other
   for (const std::string& file : *files) (is_replay_file(file) ? kept : recordings).push_back(file);
-  for (const char* option : {"--until", "--trace", "--html"})
+  for (const char* option : {"--until", "--trace", "--html", "--cause-runs"})
     if (options.given(option) && !recordings.empty())
       return refuse("replay",
                     fmt::format("{} applies only to replay files, and {} is not a replay file", option, recordings[0]));

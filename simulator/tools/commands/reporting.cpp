@@ -22,8 +22,6 @@
 namespace simulator::commands {
 namespace {
 
-constexpr std::size_t cause_steps = 8;  // in texts; the page has them all
-
 bool write(const std::string& path, const char* mode, const std::string& text) {
   const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), mode), &std::fclose);
   if (file && std::fwrite(text.data(), 1, text.size(), file.get()) == text.size() && std::fflush(file.get()) == 0)
@@ -45,16 +43,6 @@ std::string cannot_be_written(const std::string& path) {
 std::string variable(const char* name) {
   const char* const value = std::getenv(name);
   return value == nullptr ? "" : value;
-}
-
-std::string cause_text(const report::Timeline& timeline) {
-  if (timeline.causes.empty()) return "";
-  std::string out = fmt::format("{}:\n", timeline.causes.front().title);
-  const auto& steps = timeline.causes.front().steps;
-  for (std::size_t i = 0; i < steps.size() && i < cause_steps; ++i)
-    out += fmt::format("{:>12}  {} {}{}{}\n", time_text(steps[i].at), timeline.nodes[steps[i].node], steps[i].what,
-                       steps[i].change.empty() ? "" : ": ", steps[i].change);
-  return out;
 }
 
 }  // namespace
@@ -111,7 +99,7 @@ int refuse_scenarios(const ReportSettings& settings, std::vector<report::Scenari
   return exit_scenario;
 }
 
-report::SeedOutcome outcome_of(const RunResult& result, const report::Timeline& timeline, std::string replay) {
+report::SeedOutcome outcome_of(const RunResult& result, const report::Timeline&, std::string replay) {
   report::SeedOutcome out;
   out.seed = Seed::of(result).text();
   out.how = result.violations.empty() ? report::SeedOutcome::How::held : report::SeedOutcome::How::fell;
@@ -120,7 +108,6 @@ report::SeedOutcome outcome_of(const RunResult& result, const report::Timeline& 
     if (job.excuse == checkers::Unplaced::Excuse::none) out.unplaced.push_back(job.text);
   for (const checkers::Violation& violation : result.violations)
     out.failures.push_back({violation.invariant, violation.at - io_sim::TrueTime{}, violation.what});
-  out.cause = cause_text(timeline);
   out.replay = std::move(replay);
   out.trace_hash = result.trace_hash;
   out.events = result.events;
@@ -130,6 +117,12 @@ report::SeedOutcome outcome_of(const RunResult& result, const report::Timeline& 
   out.wall_seconds = result.wall_seconds;
   out.visits = result.visits;
   return out;
+}
+
+void add_cause(report::SeedOutcome& seed, report::Proof proof, std::string serve) {
+  seed.cause = report::proof_text(proof);
+  seed.proof = std::move(proof);
+  seed.serve = std::move(serve);
 }
 
 void add_only_run(report::ScenarioOutcome& scenario, report::SeedOutcome seed, const RunResult& result) {

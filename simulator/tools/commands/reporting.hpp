@@ -41,6 +41,8 @@ report::ScenarioOutcome outcome_of_wrong(const std::string& file, std::string er
 int refuse_scenarios(const ReportSettings& settings, std::vector<report::ScenarioOutcome> wrong);
 /// One run of it. `replay` is the command that does it again.
 report::SeedOutcome outcome_of(const RunResult& result, const report::Timeline& timeline, std::string replay);
+/// Adds the cause of a failed run, and the command that serves the moment before.
+void add_cause(report::SeedOutcome& seed, report::Proof proof, std::string serve);
 /// Counts the run as the only one of the scenario.
 void add_only_run(report::ScenarioOutcome& scenario, report::SeedOutcome seed, const RunResult& result);
 /// Takes the campaign's sums over.

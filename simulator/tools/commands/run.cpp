@@ -15,6 +15,7 @@
 #include "simulator/run/seed.hpp"
 #include "simulator/tools/commands/cluster_options.hpp"
 #include "simulator/tools/commands/commands.hpp"
+#include "simulator/tools/commands/failure_cause.hpp"
 #include "simulator/tools/commands/mutant_option.hpp"
 #include "simulator/tools/commands/run_settings.hpp"
 
@@ -63,9 +64,12 @@ void print_not_reached(const Scenario& scenario, const RunResult& result, std::F
 
 // False when a report cannot be written.
 bool report_run(const RunSettings& settings, const Scenario& scenario, const RunResult& result,
-                const report::Timeline& timeline, const std::string& difference, const std::string& replay) {
+                const report::Timeline& timeline, const std::string& difference, const ExaminedFailure& failure) {
   if (!any_report(settings.reports)) return true;
-  report::SeedOutcome seed = outcome_of(result, timeline, replay);
+  report::SeedOutcome seed = outcome_of(result, timeline, failure.replay);
+  if (result.verdict == Verdict::fell && difference.empty())
+    add_cause(seed, failure.proof,
+              serve_command(settings.program, run_arguments(scenario, seed.seed, settings.mutant), result));
   if (!difference.empty()) seed.how = report::SeedOutcome::How::not_deterministic;
   seed.difference = difference;
   report::Report report{NOMAD_VERSION, {outcome_of(scenario)}};
@@ -105,10 +109,9 @@ int run_one(const RunSettings& settings, const Scenario& scenario) {
     else if (!settings.quiet)
       print_safely(told, "  a second run gave the same trace\n");
   }
-  std::string replay = fmt::format("{} run {} --seed {}{}", settings.program, scenario.file, seed,
-                                   settings.mutant.empty() ? "" : " --mutant " + settings.mutant);
-  if (result.verdict == Verdict::fell && difference.empty()) replay = keep_failure(settings, scenario, result);
-  if (!report_run(settings, scenario, result, timeline, difference, replay)) return exit_scenario;
+  ExaminedFailure failure{fmt::format("{} run {}", settings.program, run_arguments(scenario, seed, settings.mutant))};
+  if (result.verdict == Verdict::fell && difference.empty()) failure = examine_failure(settings, scenario, result);
+  if (!report_run(settings, scenario, result, timeline, difference, failure)) return exit_scenario;
   if (!difference.empty()) return exit_not_deterministic;
   if (result.unproven()) return exit_uncovered;
   return result.verdict == Verdict::held ? exit_held : exit_fell;
@@ -134,7 +137,8 @@ void declare(Options& options, RunSettings& settings, core::Duration& branch_at)
   options.flag("--points", settings.points, "list every coverage point of a campaign, and how often it was reached");
   options.flag("--check-determinism", settings.check_determinism, "run each seed twice and compare the traces");
   options.duration("--shrink-time", settings.shrink_time, "T",
-                   "time limit for minimising a failure; 0 disables it (default: 20s)");
+                   "time limit for proving a failure's cause and minimising it; 0 disables both (default: 20s)");
+  add_cause_option(options, settings.cause_runs);
   options.text("--save", settings.folder, "DIR", "directory for replay files (default: the current directory)");
   options.optional_text("--trace", settings.trace_file, "FILE", screen,
                         "write every event and effect as JSON lines to FILE or standard output (single runs only)");

@@ -34,6 +34,7 @@ struct RunSettings {
   std::optional<shards::ClusterSettings> cluster;  // nothing: on this machine
   std::optional<Future> future{};                  // of `seed`
   search::Branching branching{};
+  std::optional<std::uint64_t> cause_runs{};
 };
 
 /// Many runs of the scenarios: what failed, and the sums. The exit code.
@@ -43,6 +44,14 @@ int run_campaign(const RunSettings& settings, const std::vector<Scenario>& scena
 /// that replays it.
 std::string keep_failure(const RunSettings& settings, const Scenario& scenario, const RunResult& failed,
                          const std::atomic<bool>* interrupted = nullptr);
+
+struct ExaminedFailure {
+  std::string replay;  // the command
+  report::Proof proof;
+};
+/// Proves and prints the cause of the failed run, then does what keep_failure() does. Both share the time to shrink.
+ExaminedFailure examine_failure(RunSettings settings, const Scenario& scenario, const RunResult& failed,
+                                const std::atomic<bool>* interrupted = nullptr);
 
 /// Replaces each folder with its scenario files.
 std::expected<std::vector<std::string>, std::string> scenario_files(const std::vector<std::string>& named);

@@ -149,6 +149,28 @@ class PageTest(InBrowser):
         self.assertEqual(self.browser.run("story.filter(line => line.tone === 'fault').length"), 0)
         self.is_quiet()
 
+    def test_cause_of_a_failure_whose_job_is_named_like_markup(self):
+        name = "<img/src=x></script><b>crash"
+        with open(self.path("lost.yaml"), "w", encoding="utf-8") as file:
+            json.dump({"cluster": {"servers": 1, "clients": 1}, "until": "1m", "expect": [{"never": "allocation lost"}],
+                       "timeline": [{"at": "5s", "run": os.path.join(ROOT, "scenarios/jobs/fleet.nomad"), "id": name, "count": 1},
+                                    {"at": "20s", "power_loss": "client-1"}]}, file)
+        page, _, report = self.page_of(SIMULATOR, self.path("lost"), "--shrink-time", "0", "--cause-runs", "100", code=1)
+        self.browser.open(page)
+        self.shot("proof")
+        self.assertEqual(self.browser.run("document.getElementById('cause-panel').hidden"), False)
+        shown = self.texts("#cause-panel")[0]
+        seed = report["seeds"][0]
+        for line in seed["proof"]["causes"][0]["steps"] + seed["proof"]["chain"]:
+            self.assertIn(line["what"], shown)
+        self.assertIn(name, shown)
+        self.assertIn(seed["serve"], shown)
+        self.browser.run("document.querySelectorAll('.proof button')[1].click()")
+        self.assertEqual(self.browser.run("view.at"), 20e6)
+        self.browser.press("]")
+        self.assertEqual(self.browser.run("document.images.length"), 0)
+        self.is_quiet()
+
     def test_dark_where_the_system_is(self):
         page, _, _ = self.page_of(SIMULATOR, "first-election")
         self.browser.open(page, dark=True)

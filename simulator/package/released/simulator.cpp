@@ -1,4 +1,4 @@
-#include "simulator/report/deeds.hpp"
+#include "simulator/package/released/deeds.hpp"
 
 #include <algorithm>
 #include <cctype>

@@ -1,3 +1,5 @@
+// The released header simulator/report/deeds.hpp.
+//
 // What committed commands did, told of each thing that a violation may name: a job, an evaluation, a client, an
 // allocation.
 #pragma once
