@@ -99,6 +99,8 @@ constexpr Route probe_table[] = {
     {"GET /v1/status/peers", "", "none", status_only<200>, local},
     {"GET /v1/regions", "", "none", status_only<200>, local},
     {"PUT /v1/acl/bootstrap", "", "none", status_only<400>},
+    {"GET /v1/client/allocation/*/port-forward", "", "namespace:alloc-exec", refused, local},
+    {"PUT /v1/job/*/exec", "", "namespace:alloc-exec", refused},
 };
 
 }  // namespace

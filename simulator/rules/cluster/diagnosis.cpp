@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 #include <boost/json/serialize.hpp>
 
+#include "core/model/one_off.hpp"
 #include "simulator/rules/api/values.hpp"
 #include "simulator/rules/checker.hpp"
 #include "simulator/rules/jobs/room.hpp"
@@ -128,6 +129,7 @@ class DiagnosisRule final : public Rule {
         const Wrong wrong = judge_job(job, allocs, *row);
         return wrong ? fmt::format("{} {}, but it is shown as {}", job.id, *wrong, diagnosis_text(*row)) : wrong;
       }
+      if (core::model::is_one_off(job)) return std::nullopt;
       if (asked_.state.job(job.namespace_, job.parent_id) != committed_.job(job.namespace_, job.parent_id))
         return std::nullopt;
       const Shown* const parent = row_of(job.namespace_, job.parent_id);

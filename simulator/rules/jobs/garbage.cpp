@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/one_off.hpp"
 #include "simulator/rules/jobs/list.hpp"
 
 namespace simulator::promises {
@@ -20,9 +21,15 @@ class Garbage final : public Promise {
         return fmt::format("{} is garbage collected before it has ended", title_of(*before));
       if (is_early(change.now, end_of(*before), std::min(terms_.eval_threshold, terms_.job_threshold)))
         return fmt::format("{} is garbage collected before its GC threshold has elapsed", title_of(*before));
+      if (terms_.eval_threshold > Duration{} && !past_.is_requested("/v1/system/gc") &&
+          !may_be_over(change.now, WallTime{before->create_time}, 72h) &&
+          change.after.job(before->namespace_, before->job_id) != nullptr &&
+          judged(!change.was_right([&](const State& state) { return !is_last_crash(state, *before); })))
+        return fmt::format("{} is garbage collected although it has its group's last crash", title_of(*before));
     }
     for (const auto& [before, after] : change.jobs) {
       if (after != nullptr || past_.is_requested("/v1/job/" + before->id + "?purge=true")) continue;
+      if (model::is_one_off(*before)) continue;  // it ends with its caller
       if (before->status != model::JobStatus::dead || !(before->stop || is_batch(*before)))
         return fmt::format("job {} is garbage collected before it has ended", before->id);
       if (!change.was_right([&](const State& state) { return !is_kept_for_its_logs(state, *before); }) &&
@@ -87,6 +94,24 @@ class Garbage final : public Promise {
     if (runs == nullptr || job.stop || job.type != "batch" || !job.dispatch_idempotency_token.empty()) return false;
     return (runs->last_success && runs->last_success->launch_index == job.create_index) ||
            (runs->last_failure && runs->last_failure->launch_index == job.create_index);
+  }
+
+  // A task of another allocation that has restarted may have crashed, too.
+  static bool is_last_crash(const State& state, const model::Allocation& alloc) {
+    if (state.job(alloc.namespace_, alloc.job_id) == nullptr || state.node(alloc.node_id) == nullptr ||
+        is_batch(*alloc.job))
+      return false;
+    WallTime own, others;
+    state.allocs_of_job(alloc.namespace_, alloc.job_id, [&](const Alloc& one) {
+      if (one->task_group != alloc.task_group || !one->client_terminal()) return true;
+      for (const auto& [name, task] : one->task_states) {
+        if (one->id == alloc.id && task.failed && task.started_at.is_set()) own = std::max(own, task.finished_at);
+        if (one->id != alloc.id && (task.failed || task.restarts > 0))
+          others = std::max({others, task.finished_at, task.last_restart});
+      }
+      return true;
+    });
+    return own > others;
   }
 
   bool is_early(WallTime now, WallTime since, Duration threshold) const {

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/model/event_reason.hpp"
+#include "core/model/one_off.hpp"
 #include "simulator/rules/jobs/kill_causes.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
@@ -102,6 +103,7 @@ class Kills final : public Promise {
     if (stored == nullptr || stored->terminal() || on_client.server_terminal()) return true;
     const auto node = moment.state.node(stored->node_id);
     if (node == nullptr || is_ended_by_sibling(on_client)) return true;
+    if (model::is_one_off(*on_client.job)) return true;  // its caller ends it, and judges that by the exit code
     const model::TaskGroup& group = spec_of(on_client);
     if (group.max_run_duration && may_be_over(moment.now, WallTime{stored->create_time}, *group.max_run_duration))
       return true;

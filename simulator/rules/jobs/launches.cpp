@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/one_off.hpp"
 #include "simulator/rules/jobs/list.hpp"
 
 namespace simulator::promises {
@@ -28,7 +29,7 @@ class Launches final : public Promise {
       if (after == nullptr) continue;
       if (after->is_periodic() && (before == nullptr || before->version != after->version))
         busy_at_[{after->namespace_, after->id}] = change.now;
-      if (after->parent_id.empty()) continue;
+      if (after->parent_id.empty() || model::is_one_off(*after)) continue;
       busy_at_[{after->namespace_, after->parent_id}] = change.now;
       if (before != nullptr) continue;
       if (const Wrong wrong = after->dispatched ? judge_dispatch(change, *after) : judge_launch(change, *after))

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/describe/text.hpp"
+#include "core/model/one_off.hpp"
 #include "simulator/rules/jobs/finished_work.hpp"
 #include "simulator/rules/jobs/list.hpp"
 
@@ -61,6 +62,8 @@ class Results final : public Promise {
   Wrong judge_child(const Change& change, const Ref<model::Job>& job) const {
     if (job == nullptr || job->parent_id.empty() || job->periodic || job->status != model::JobStatus::dead)
       return std::nullopt;
+    if (model::is_one_off(*job))
+      return run_of(change.after, *job) != nullptr ? Wrong(job->id + " is a one-off job, but has a result") : Wrong();
     const auto parent = change.after.job(job->namespace_, job->parent_id);
     if (parent == nullptr || parent->create_index > job->create_index) return std::nullopt;
     const std::uint64_t first_version = job->stop && job->version > 0 ? job->previous_version() : job->version;

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/api/allocs/task_events.hpp"
+#include "core/model/one_off.hpp"
 #include "simulator/rules/jobs/rows.hpp"
 #include "simulator/rules/silence/shortfall.hpp"
 #include "simulator/rules/tasks/service_facts.hpp"
@@ -240,6 +241,7 @@ std::vector<Shortfall> shortfalls_of_jobs(const RegionSight& region) {
   std::vector<core::state::Ref<model::Job>> jobs;
   std::map<JobName, std::uint64_t> last_ended;  // by parent
   region.state.jobs("*", "", [&](const auto& job) {
+    if (model::is_one_off(*job)) return true;  // its caller is told
     const bool has_ended = job->status == model::JobStatus::dead;
     if (has_ended && !job->parent_id.empty()) {
       std::uint64_t& last = last_ended[{job->namespace_, job->parent_id}];

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "core/model/one_off.hpp"
 #include "simulator/worlds/cluster/cluster.hpp"
 
 namespace simulator::checkers {
@@ -91,7 +92,7 @@ void StartedTask::expect_names() {
              {"NOMAD_ALLOC_INDEX", alloc_.name.substr(index, alloc_.name.size() - index - 1)},
              {"NOMAD_TASK_NAME", task_.name},
              {"NOMAD_GROUP_NAME", group_.name},
-             {"NOMAD_JOB_ID", job.id},
+             {"NOMAD_JOB_ID", core::model::is_one_off(job) ? job.parent_id : job.id},
              {"NOMAD_JOB_NAME", job.name},
              {"NOMAD_NAMESPACE", job.namespace_},
              {"NOMAD_DC", node_.datacenter},
