@@ -115,6 +115,12 @@ class AllocExecTest(support.TestCase):
         self.runs_the_command(server, alloc["ID"])
         self.runs_the_command(client, alloc["ID"])
 
+    def test_input_may_wait_for_longer_than_a_heartbeat(self) -> None:
+        agent = self.dev_agent()
+        self.run_job(agent, "shop")
+        command = ("alloc", "exec", agent.running("shop")[0]["ID"], "sh", "-c", "sleep 11; wc -c")
+        self.assertEqual(agent.nomad(*command, stdin="x" * 40_000_000, timeout=2 * PATIENCE), (0, "40000000\n", ""))
+
     def test_a_command_ends_with_whoever_talks_to_it(self) -> None:
         server, _ = self.cluster()
         self.run_job(server, "shop", JOB)

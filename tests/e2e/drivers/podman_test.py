@@ -178,6 +178,14 @@ class PodmanTest(support.TestCase):
         self.nomad("job", "stop", "-detach", name)
         wait_until(lambda: all(one["ClientStatus"] == "complete" for one in self.node.allocs(name)), f"{name} has stopped")
 
+    def test_a_one_off_command_replaces_the_entrypoint(self) -> None:
+        node = self.begin()
+        self.run_job(node, "tools", support.job("tools", count=0, memory=32, task='env { COLOUR = "red" }').replace(
+            "raw_exec", "podman").replace("config {", 'config {\n image = "tools"'))
+        code, output, errors = node.nomad("job", "exec", "tools", "sh", "-c", "echo $COLOUR; exit 3")
+        self.assertEqual((code, output), (3, "red\n"), errors)
+        wait_until(lambda: not self.rootful.podman("ps", "--all", "--quiet").strip(), "the container is removed")
+
     def test_cache_with_logs_exec_signals_and_statistics(self) -> None:
         node = self.begin()
         self.assertEqual({key: self.driver()["Attributes"][f"driver.podman.{key}"] for key in ("rootless", "socketName")},

@@ -1,10 +1,13 @@
 """Tests short names and closed ports in a managed cluster with its default settings, against the real nftables and ufw."""
 
+import os
 import shutil
 import subprocess
+import sys
 
 import host_network
 import skips
+import support
 from hosts import ip
 from private_site import PrivateSite, pinned, service
 from rented import is_open
@@ -41,6 +44,18 @@ class PrivateServicesTest(PrivateSite):
         everybody = "result = sorted({ask('db').split()[0] for _ in range(40)})"
         self.assertEqual(shop.run(everybody), ["shop"])
         self.assertEqual(other.run(everybody), ["shop", "wiki"])
+        one_off = "import socket; print({socket.create_connection(('db', 8000)).recv(4) for _ in range(40)})"
+        self.assertEqual(one.type("job", "exec", "-group", "caller", "shop", sys.executable, "-c", one_off), "{b'shop'}\n")
+        port = support.free_port()
+        alloc = next(instance["AllocID"] for instance in self.instances("db") if instance["JobID"] == "shop")
+        self.assertIn("several jobs", one.attempt("alloc", "port-forward", "-service", "db")[1])
+        with subprocess.Popen([*one.inside, support.NOMAD, "alloc", "port-forward", alloc, f"{port}:8000"],
+                              env={"HOME": one.folder, "PATH": os.environ["PATH"]}, stdout=subprocess.PIPE) as forwarder:
+            forwarder.stdout.readline()
+            read = f"import socket; print(socket.create_connection(('127.0.0.1', {port}), 30).recv(100).decode())"
+            answer = subprocess.run([*one.inside, sys.executable, "-c", read], text=True, capture_output=True, check=False)
+            forwarder.kill()
+        self.assertEqual(answer.stdout, f"shop {alloc}\n", "a closed port is forwarded")
         self.assertEqual(shop.ask("db", 9), "ConnectionRefusedError")
         self.assertEqual(shop.run("result = socket.gethostbyname('db.')"), other.run("result = socket.gethostbyname('db')"))
         self.assertEqual(shop.run("result = sorted(socket.gethostbyname_ex('db.service.nomad')[2])"), [one.ip, two.ip])
