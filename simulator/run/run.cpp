@@ -23,6 +23,7 @@
 #include "simulator/report/recorder.hpp"
 #include "simulator/report/trace.hpp"
 #include "simulator/rules/watch/promise_watch.hpp"
+#include "simulator/run/drawn_settings.hpp"
 #include "simulator/run/explain.hpp"
 #include "simulator/run/recorders.hpp"
 #include "simulator/run/scripts.hpp"
@@ -41,29 +42,6 @@ constexpr core::Duration fingerprint_time{60'000'000'000};  // after a fault, dr
 constexpr std::size_t most_violations = 10;
 constexpr std::uint64_t most_steps_at_moment = 1'000'000;  // and for each node some more:
 constexpr std::uint64_t most_steps_of_node = 100;
-
-io_sim::Timings timings_of(const DiskPlan& plan, const HostPlan& hosts, io_sim::Stream chance) {
-  io_sim::Timings out;
-  out.compute = hosts.compute;
-  out.step = hosts.step;
-  const double slow = draw(chance, plan.slow);
-  out.disk_write = plan.write;
-  out.disk_sync = slow > 0 ? plan.sync.with_tail(slow, plan.slow_by) : plan.sync;
-  return out;
-}
-
-io_sim::DiskFaults faults_of(const DiskPlan& plan, io_sim::Stream chance) {
-  io_sim::DiskFaults out;
-  out.hang = draw(chance, plan.hang);
-  out.hang_for = plan.hang_for;
-  if (plan.capacity) out.capacity_bytes = plan.capacity->bytes;
-  out.write_error = draw(chance, plan.write_errors);
-  out.sync_error = draw(chance, plan.sync_errors);
-  out.lost = draw(chance, plan.lost);
-  out.misdirected = draw(chance, plan.misdirected);
-  out.corrupt = draw(chance, plan.corrupt);
-  return out;
-}
 
 io_sim::Choices choices_of(const RunOptions& options) {
   io_sim::Choices out =
