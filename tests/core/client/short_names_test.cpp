@@ -18,6 +18,7 @@ TEST(ShortNames, AnAddressNeverChanges) { EXPECT_EQ(address_of_service({"default
 TEST(ShortNames, TakeNoNameAway) {
   EXPECT_TRUE(short_name_in({"db", "VIRTUAL", "nomad"}).is_short);
   EXPECT_EQ(short_name_in({"db", "virtual", "other", "nomad"}).namespace_, "other");
+  EXPECT_EQ(short_name_in({"my_db", "virtual", "nomad"}).service, "my-db");
   EXPECT_TRUE(short_name_in({"db"}).is_bare);
   EXPECT_EQ(short_name_in({"db", "service", "virtual", "nomad"}).namespace_, "virtual");
   EXPECT_EQ(short_name_in({"blue", "virtual", "service", "nomad"}).service, "virtual");
