@@ -44,6 +44,7 @@ target_sources(agent_cli
     variables/var_format.hpp variables/var_spec.hpp)
 target_link_libraries(agent_cli PUBLIC agent_cli_certificates agent_config io_real_http Boost::json PRIVATE Boost::url core_api core_cron core_describe core_jobspec core_migration core_server core_template core_wire_protobuf io_real_outgoing fmt::fmt OpenSSL::Crypto PkgConfig::re2 crypt)
 add_subdirectory(cluster)
+add_subdirectory(compose)
 add_subdirectory(ingress)
 add_subdirectory(migrate)
 add_subdirectory(volumes)

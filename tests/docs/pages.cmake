@@ -1,7 +1,7 @@
 # Adds one test for each page that has examples. ctest reads this file, with `root`, `python` and `environment` set by
 # tests.cmake.
 file(GLOB_RECURSE pages RELATIVE "${root}" "${root}/docs/*.md")
-list(REMOVE_ITEM pages docs/operating/maintenance.md docs/operating/production.md) # these have tests of their own
+list(REMOVE_ITEM pages docs/jobs/compose.md docs/operating/maintenance.md docs/operating/production.md) # these have tests of their own
 foreach(page IN LISTS pages ITEMS README.md)
   file(STRINGS "${root}/${page}" examples REGEX "^ *```console$")
   if(examples)

@@ -12,8 +12,9 @@ if(TARGET nomad AND TARGET nomad-sim)
   add_test(NAME docs.tls_under_load COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/tls_under_load_test.py)
   add_test(NAME docs.production COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/production_test.py)
   add_test(NAME docs.maintenance COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/maintenance_test.py)
+  add_test(NAME docs.compose COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/compose_test.py)
   add_test(NAME docs.blocks COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/blocks_test.py)
-  set_tests_properties(docs.blocks docs.tls_under_load docs.production docs.maintenance PROPERTIES TIMEOUT 600 COST 100
+  set_tests_properties(docs.blocks docs.compose docs.tls_under_load docs.production docs.maintenance PROPERTIES TIMEOUT 600 COST 100
     SKIP_RETURN_CODE 77 LABELS processes ENVIRONMENT "${docs_environment}")
 
   # Each page with examples is a test. ctest finds these pages when it starts, so CMake does not have to run again after

@@ -5,6 +5,7 @@ namespace agent::cli {
 
 int job_action(Call& call);
 int job_allocs(Call& call);
+int job_convert(Call& call);
 int job_deployments(Call& call);
 int job_dispatch(Call& call);
 int job_eval(Call& call);
@@ -49,6 +50,14 @@ constexpr Command job_commands[] = {
      .synopsis = "List the allocations of a job",
      .help = "Lists the allocations of a job, newest first.",
      .run = job_allocs},
+    {.name = "job convert",
+     .arguments = "[options] <path>...",
+     .synopsis = "Convert Compose files into job files",
+     .help = "Writes a job file for each service of a Compose project, with its volumes and variables, and prints\n"
+             "the commands that run them. Reports each key that is left out. Later files override earlier ones.",
+     .run = job_convert,
+     .asks = false,
+     .examples = "nomad job convert -image web=registry.example.com/shop:7 compose.yaml compose.prod.yaml"},
     {.name = "job deployments",
      .arguments = "[options] <job>",
      .synopsis = "List the deployments of a job",
@@ -161,7 +170,8 @@ constexpr Command job_commands[] = {
      .arguments = "[options] <path>",
      .synopsis = "Register or update a job",
      .help = "Registers a job from a file, an HTTP or HTTPS URL, or \"-\" for standard input, and monitors its\n"
-             "evaluation. Exits with 1 on error or a failed deployment, and 2 if an allocation cannot be placed.",
+             "evaluation. Exits with 1 on error or a failed deployment, and 2 if an allocation cannot be placed.\n"
+             "Given Compose files, it converts them and runs the jobs that have changed.",
      .run = job_run,
      .aliases = "run"},
     {.name = "job scale",
@@ -211,7 +221,7 @@ constexpr Command job_commands[] = {
     {.name = "job validate",
      .arguments = "[options] <path>",
      .synopsis = "Check a job file",
-     .help = "Checks a job file without registering it.",
+     .help = "Checks a job file, or Compose files, without registering anything.",
      .run = job_validate,
      .aliases = "validate"},
 };

@@ -138,6 +138,32 @@ void remove_inherited_policies(Json& job, const Json& written) {
   }
 }
 
+std::expected<Json, std::string> job_in_text(Call& call, std::string bytes, const std::string& path,
+                                             const JobFileFlags& flags, Json* source) {
+  const std::string shown = without_password(path);
+  if (source != nullptr) *source = source_of(bytes, inputs(call, flags), flags.json);
+  const auto name = path == "-" ? std::string("stdin") : is_url(path) ? shown.substr(0, shown.find('?')) : path;
+  if (flags.json) return read_api_json(core::hcl::decode_text(std::move(bytes)), name);
+  const auto functions = job_functions(call.io(), is_url(path) ? "-" : path);
+  boost::json::object written;
+  auto job = core::jobspec::parse_job(
+      bytes, name,
+      {.variables = inputs(call, flags), .strict = flags.strict, .functions = &functions, .as_written = &written});
+  if (!job) {
+    std::string why = fmt::format("Error parsing job file from {}:\n{}", shown, core::hcl::one_line(job.error()));
+    if (is_api_json(bytes)) why += "\nThe file contains a job in the HTTP API's JSON format: use -json to read it";
+    if (bytes.starts_with("services:") || bytes.contains("\nservices:"))
+      why += "\nThis looks like a Compose file: `nomad job convert` turns it into job files";
+    return std::unexpected(std::move(why));
+  }
+  // Job files support only the "cron" spec type, and HashiCorp's servers require the field to be set.
+  if (job->periodic) job->periodic->spec_type = "cron";
+  Json out = core::describe::to_json(*job);
+  leave_defaults_to_servers(out);
+  if (flags.without_inherited) remove_inherited_policies(out, written);
+  return out;
+}
+
 std::expected<Json, std::string> job_in_file(Call& call, const std::string& path, const JobFileFlags& flags,
                                              Json* source) {
   constexpr std::string_view file_scheme = "file://";
@@ -160,25 +186,7 @@ std::expected<Json, std::string> job_in_file(Call& call, const std::string& path
     }
     bytes = std::move(*read);
   }
-  if (source != nullptr) *source = source_of(bytes, inputs(call, flags), flags.json);
-  const auto name = path == "-" ? std::string("stdin") : is_url(path) ? shown.substr(0, shown.find('?')) : path;
-  if (flags.json) return read_api_json(core::hcl::decode_text(std::move(bytes)), name);
-  const auto functions = job_functions(call.io(), is_url(path) ? "-" : path);
-  boost::json::object written;
-  auto job = core::jobspec::parse_job(
-      bytes, name,
-      {.variables = inputs(call, flags), .strict = flags.strict, .functions = &functions, .as_written = &written});
-  if (!job) {
-    std::string why = fmt::format("Error parsing job file from {}:\n{}", shown, core::hcl::one_line(job.error()));
-    if (is_api_json(bytes)) why += "\nThe file contains a job in the HTTP API's JSON format: use -json to read it";
-    return std::unexpected(std::move(why));
-  }
-  // Job files support only the "cron" spec type, and HashiCorp's servers require the field to be set.
-  if (job->periodic) job->periodic->spec_type = "cron";
-  Json out = core::describe::to_json(*job);
-  leave_defaults_to_servers(out);
-  if (flags.without_inherited) remove_inherited_policies(out, written);
-  return out;
+  return job_in_text(call, std::move(bytes), path, flags, source);
 }
 
 }  // namespace
@@ -219,6 +227,10 @@ std::expected<Json, std::string> read_job(Call& call, const std::string& path, c
   if (!flags.vault_namespace.empty()) job->as_object()["VaultNamespace"] = flags.vault_namespace;
   if (!flags.consul_namespace.empty()) job->as_object()["ConsulNamespace"] = flags.consul_namespace;
   return job;
+}
+
+std::expected<Json, std::string> read_job_text(Call& call, std::string text, const std::string& path, Json* source) {
+  return job_in_text(call, std::move(text), path, {}, source);
 }
 
 Json validated_alone(const Json& job) {

@@ -29,6 +29,8 @@ struct JobFileFlags {
 /// "Error getting job struct: ". `source`: the file as it is and the flags, for the servers to keep.
 std::expected<Json, std::string> read_job(Call& call, const std::string& path, const JobFileFlags& flags,
                                           Json* source = nullptr);
+/// The same for a job file that is not on the disk. Its relative paths start at the directory of `path`.
+std::expected<Json, std::string> read_job_text(Call& call, std::string text, const std::string& path, Json* source);
 
 /// What `/v1/validate/job` answers of the job, found without an agent: nobody looks at the drivers' configuration.
 Json validated_alone(const Json& job);

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "agent/cli/commands.hpp"
+#include "agent/cli/compose/commands.hpp"
 #include "agent/cli/jobs/job_file.hpp"
 #include "agent/cli/jobs/job_format.hpp"
 #include "agent/cli/jobs/job_versions.hpp"
@@ -23,6 +24,14 @@ struct RunFlags {
   std::string check_index;
   std::int64_t eval_priority = 0;
 };
+
+// Returns the converted project, or nothing after an error. `has_job_flags`: one that only a job file can have.
+std::optional<compose::Release> read_compose(Call& call, const compose::Options& options, const JobFileFlags& file,
+                                             bool has_job_flags = false) {
+  if (!has_job_flags && !file.json && file.variables.empty()) return compose::prepare(call, options);
+  call.usage("One of these flags applies only to job files. A Compose file takes its variables from .env");
+  return std::nullopt;
+}
 
 void warn(Call& call, const std::string& warnings) {
   if (!warnings.empty()) call.output(call.paint().yellow("Job Warnings:\n" + warnings) + "\n");
@@ -83,7 +92,15 @@ int job_run(Call& call) {
            "Wait for a batch job to end. Exit with 2 if it failed, 3 if it timed out, 4 if cancelled or skipped.")
       .add("verbose", flags.verbose, "Show full IDs.");
   call.takes_ui_flag();
+  compose::Options project;
+  compose::add_flags(call.flags, project);
   if (!call.parse()) return call.exit();
+  if (compose::names_compose_file(call, project)) {
+    auto release = read_compose(call, project, flags.file,
+                                flags.output || flags.preserve_counts || flags.preserve_resources ||
+                                    !flags.check_index.empty() || flags.eval_priority > 0);
+    return release ? compose::run(call, std::move(*release), flags.detach, flags.verbose) : 1;
+  }
   if (call.args.size() != 1) return call.usage("This command takes one argument: <path>");
   flags.file.without_inherited = flags.output;
   Json source;
@@ -130,7 +147,13 @@ int job_plan(Call& call) {
       .add("json-output", json, "Print the plan as JSON. (-json sets the input format.)")
       .add("t", words, "Format the plan with a Go template.", "template");
   const auto failed = [](int code) { return code == 0 ? 0 : plan_error; };
+  compose::Options project;
+  compose::add_flags(call.flags, project);
   if (!call.parse()) return failed(call.exit());
+  if (compose::names_compose_file(call, project)) {
+    auto release = read_compose(call, project, file, json || !words.empty());
+    return release ? compose::plan(call, std::move(*release)) : plan_error;
+  }
   if (json && !words.empty()) return failed(call.fail("Both json and template formatting are not allowed"));
   if (call.args.size() != 1) return failed(call.usage("This command takes one argument: <path>"));
   auto job = read_job(call, call.args[0], file);
@@ -163,7 +186,14 @@ int job_plan(Call& call) {
 int job_validate(Call& call) {
   JobFileFlags file;
   file.add_to(call.flags, call.io());
+  compose::Options project;
+  compose::add_flags(call.flags, project);
   if (!call.parse()) return call.exit();
+  if (compose::names_compose_file(call, project)) {
+    const auto release = read_compose(call, project, file);
+    if (release) call.output(call.paint().green("Compose file validation successful"));
+    return release ? 0 : 1;
+  }
   if (call.args.size() != 1) return call.usage("This command takes one argument: <path>");
   auto job = read_job(call, call.args[0], file);
   if (!job) return call.fail("Error getting job struct: " + job.error());
