@@ -152,7 +152,8 @@ class PageTest(InBrowser):
     def test_cause_of_a_failure_whose_job_is_named_like_markup(self):
         name = "<img/src=x></script><b>crash"
         with open(self.path("lost.yaml"), "w", encoding="utf-8") as file:
-            json.dump({"cluster": {"servers": 1, "clients": 1}, "until": "1m", "expect": [{"never": "allocation lost"}],
+            json.dump({"cluster": {"servers": 1, "clients": 1}, "until": "1m",
+                       "expect": [{"never": "evaluations blocked >= 1", "from": "19s"}],
                        "timeline": [{"at": "5s", "run": os.path.join(ROOT, "scenarios/jobs/fleet.nomad"), "id": name, "count": 1},
                                     {"at": "20s", "power_loss": "client-1"}]}, file)
         page, _, report = self.page_of(SIMULATOR, self.path("lost"), "--shrink-time", "0", "--cause-runs", "100", code=1)
