@@ -321,6 +321,7 @@ const std::multimap<std::string, Probe>& special_probes() {
          {"/v1/client/allocation/ALLOC/signal", R"({"Signal": "SIGHUP", "Task": "t"})"}},
         {"PUT /v1/client/allocation/:uuid/restart", {"/v1/client/allocation/ALLOC/restart", R"({"TaskName": "t"})"}},
         {"GET /v1/client/allocation/:uuid/exec", {"/v1/client/allocation/ALLOC/exec?task=t&command=%5B%22sh%22%5D"}},
+        {"GET /v1/client/allocation/:uuid/port-forward", {"/v1/client/allocation/ALLOC/port-forward?port=http"}},
         {"PUT /v1/agent/join", {"/v1/agent/join?address=10.0.0.2"}},
         {"PUT /v1/agent/force-leave", {"/v1/agent/force-leave?node=other.global"}},
         {"PUT /v1/agent/keyring/:id",

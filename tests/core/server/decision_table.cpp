@@ -66,6 +66,9 @@ void add_words(Words& out, const state::ChangeVariable& command) { out.push_back
 void add_words(Words& out, const state::DeleteRows& command) {
   out.push_back(fmt::format("delete {}", command.rows.size()));
 }
+void add_words(Words& out, const state::DeregisterJob& command) {
+  out.push_back((command.purge ? "purge " : "stop ") + command.job_id);
+}
 void add_words(Words& out, const state::DeregisterNodes& command) { out.push_back("purge " + command.node_ids.at(0)); }
 void add_words(Words& out, const state::RenewCertificates& command) {
   out.push_back(fmt::format("renew {}", command.members.size()));

@@ -57,6 +57,38 @@ TEST_F(Garbage, WaitsForTheClientsOfAStoppedJob) {
   EXPECT_EQ(core::server::size_of(all()), 0U);
 }
 
+TEST_F(Garbage, KeepsTheLastCrashOfAGroupForThreeDays) {
+  world.run(make_job("web", 4));
+  const auto allocs = world.live("web");
+  world.run(make_job("web", 0));
+  const auto end = [&](std::size_t which, bool has_failed, const std::vector<std::string>& events) {
+    world.now = world.now + 1min;
+    model::Allocation alloc = *world.state.alloc(allocs[which]->id);
+    alloc.client_status = has_failed ? ClientStatus::failed : ClientStatus::complete;
+    model::TaskState& task = alloc.task_states["server"];
+    task = {.state = model::TaskRunState::dead, .failed = has_failed, .restarts = 1, .finished_at = world.now};
+    if (!events.empty()) task.started_at = world.now;
+    for (const std::string& type : events)
+      task.events.push_back({.type = type, .time = world.now.unix_ns, .exit_code = 2});
+    world.apply(state::UpdateAllocsFromClient{{alloc}, {}, world.now});
+  };
+  const auto is_kept = [&](std::size_t which, core::Duration later) {
+    return std::ranges::count(garbage_of(world.state, world.now + later, {}).alloc_ids, allocs[which]->id) == 0;
+  };
+  end(1, true, {"Started", "Terminated"});
+  EXPECT_TRUE(is_kept(1, 71h));
+  EXPECT_FALSE(is_kept(1, 73h));
+  EXPECT_EQ(all().alloc_ids.size(), 1U) << "`system gc` keeps nothing";
+  end(2, true, {});
+  end(3, false, {"Started", "Restart Signaled", "Terminated", "Started", "Killing", "Terminated"});
+  EXPECT_TRUE(is_kept(1, 2h));
+  EXPECT_FALSE(is_kept(2, 2h)) << "it has never started, so it has no logs";
+  EXPECT_FALSE(is_kept(3, 2h)) << "it was told to exit";
+  end(0, false, {"Started", "Terminated", "Restarting", "Started", "Killing", "Terminated"});
+  EXPECT_TRUE(is_kept(0, 2h)) << "it crashed, and was restarted";
+  EXPECT_FALSE(is_kept(1, 2h));
+}
+
 TEST_F(Garbage, IsAsOldAsTheSettingsSay) {
   world.run(make_job("web", 1));
   world.report(world.live("web")[0]->id, ClientStatus::running);

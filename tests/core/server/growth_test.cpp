@@ -17,6 +17,7 @@
 #include "core/server/leader/handover_watch.hpp"
 #include "core/server/leader/launches.hpp"
 #include "core/server/leader/nodes.hpp"
+#include "core/server/leader/one_off_jobs.hpp"
 #include "core/server/leader/rolling_restarts.hpp"
 #include "core/server/leader/scheduling/owed_evaluations.hpp"
 #include "tests/core/server/duty_bench.hpp"
@@ -94,6 +95,7 @@ TEST_F(LeaderGrowth, ANewLeaderReadsNoJobAllocationOrDeployment) {
   expect_same_start<server::Deployments>("deployments");
   expect_same_start<server::HandoverWatch>("handovers");
   expect_same_start<server::Launches>("launches");
+  expect_same_start<server::OneOffJobs>("one-off jobs");
   expect_same_start<server::RollingRestarts>("rolling restarts");
   expect_same_start<server::OwedEvaluations>("owed evaluations");
 }
