@@ -1,9 +1,10 @@
 #include "simulator/run/user_input.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
+
+#include "core/base/text.hpp"
 
 namespace simulator {
 namespace {
@@ -22,13 +23,14 @@ std::string percent_encoded(std::string_view bytes, std::string_view reserved = 
 
 bool decode_percent(std::string_view word, std::string& out) {
   for (std::size_t at = 0; at < word.size(); ++at) {
-    auto byte = static_cast<unsigned char>(word[at]);
-    if (byte == '%') {
-      const char* const digits = word.data() + at + 1;
-      if (at + 2 >= word.size() || std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2) return false;
-      at += 2;
+    if (word[at] != '%') {
+      out += word[at];
+      continue;
     }
-    out += static_cast<char>(byte);
+    const auto byte = core::base::parse_number<unsigned char>(word.substr(at + 1, 2), 16);
+    if (!byte || at + 2 >= word.size()) return false;
+    out += static_cast<char>(*byte);
+    at += 2;
   }
   return true;
 }
@@ -51,9 +53,9 @@ std::string request_line(const UserRequest& request) {
 
 std::optional<UserRequest> parse_user_request(std::string_view line) {
   UserRequest out;
-  const std::string_view time = take_until(' ', line);
-  const auto [stopped, error] = std::from_chars(time.data(), time.data() + time.size(), out.at.ns);
-  if (error != std::errc{} || stopped != time.data() + time.size()) return std::nullopt;
+  const auto time = core::base::parse_number<std::int64_t>(take_until(' ', line));
+  if (!time) return std::nullopt;
+  out.at.ns = *time;
   for (std::string* const word : {&out.agent, &out.method, &out.target})
     if (!decode_percent(take_until(' ', line), *word) || word->empty()) return std::nullopt;
   while (!line.starts_with('=')) {

@@ -1,11 +1,11 @@
 #include "simulator/tools/serve/gateway.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdio>
 
 #include <fmt/format.h>
 
+#include "core/base/text.hpp"
 #include "io-sim/clock.hpp"
 #include "simulator/report/story.hpp"
 
@@ -20,9 +20,7 @@ constexpr std::chrono::milliseconds longest_tick{250};
 constexpr core::Duration long_read = std::chrono::milliseconds(500);
 
 std::uint64_t leading_number(std::string_view text) {
-  std::uint64_t out = 0;
-  std::from_chars(text.data(), text.data() + text.size(), out);
-  return out;
+  return core::base::parse_number<std::uint64_t>(text.substr(0, text.find(','))).value_or(0);
 }
 
 // Writes are saved in replay files, so cookies and the tokens of other clusters stay out where possible.

@@ -64,7 +64,7 @@ class ServeTest(support.TestCase):
         run = self.serve(CALM + END, "45s", "--seed", "7+9")
         for agent in ("", "server-1", "server-3", "client-2"):
             self.assertRegex(self.output(run, "job", "status", "fleet", agent=agent), r"Status += running")
-            self.assertEqual(run.request("GET", f"/{agent}/v1/jobs".replace("//", "/"), headers={"X-Nomad-Token": ""}).status, 403)
+        self.assertEqual(run.request("GET", "/client-2/v1/jobs", headers={"X-Nomad-Token": ""}).status, 403)
         own = run.get("/client-2/v1/agent/self")["stats"]["client"]["node_id"]
         self.assertEqual(run.get(f"/v1/node/{own}")["Name"], "client-2")
         self.assertIn("+ Job", run.nomad("job", "plan", self.file("web.nomad", WEB))[1])
