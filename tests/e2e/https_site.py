@@ -43,17 +43,19 @@ class Pebble:
         folder.mkdir()
         self.directory = f"https://{CA_ADDRESS}:14000/dir"
         self.ca_file, key, config, self.log = (str(folder / name) for name in ("ca.pem", "key.pem", "config.json", "log"))
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=pebble",
-                        "-addext", f"subjectAltName=IP:{CA_ADDRESS}", "-keyout", key, "-out", self.ca_file], check=True, capture_output=True)
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                        "-subj", "/CN=pebble", "-addext", f"subjectAltName=IP:{CA_ADDRESS}", "-keyout", key,
+                        "-out", self.ca_file], check=True, capture_output=True)
         pathlib.Path(config).write_text(json.dumps({"pebble": {
-            "listenAddress": f"{CA_ADDRESS}:14000", "managementListenAddress": f"{CA_ADDRESS}:15000", "certificate": self.ca_file,
-            "privateKey": key, "httpPort": 80, "tlsPort": 443, "certificateValidityPeriod": lifetime}}))
-        for command in (["pebble-challtestsrv", "-dns01", "127.0.0.1:8053", "-management", "127.0.0.1:8055", "-http01", "", "-https01", "",
-                         "-tlsalpn01", "", "-defaultIPv4", address, "-defaultIPv6", ""],
+            "listenAddress": f"{CA_ADDRESS}:14000", "managementListenAddress": f"{CA_ADDRESS}:15000",
+            "certificate": self.ca_file, "privateKey": key, "httpPort": 80, "tlsPort": 443,
+            "certificateValidityPeriod": lifetime}}))
+        for command in (["pebble-challtestsrv", "-dns01", "127.0.0.1:8053", "-management", "127.0.0.1:8055", "-http01", "",
+                         "-https01", "", "-tlsalpn01", "", "-defaultIPv4", address, "-defaultIPv6", ""],
                         ["pebble", "-config", config, "-dnsserver", "127.0.0.1:8053"]):
             with open(self.log, "ab") as log:
-                process = subprocess.Popen(command, stdout=log, stderr=log,
-                                           env={"PATH": os.environ["PATH"], "PEBBLE_VA_NOSLEEP": "1", "PEBBLE_AUTHZREUSE": "0"})
+                process = subprocess.Popen(command, stdout=log, stderr=log, env={
+                    "PATH": os.environ["PATH"], "PEBBLE_VA_NOSLEEP": "1", "PEBBLE_AUTHZREUSE": "0"})
             case.addCleanup(process.wait)
             case.addCleanup(process.kill)
         self.root = wait_until(self._read_root, "Pebble answers")

@@ -19,7 +19,7 @@ if(TARGET nomad)
   set_tests_properties(e2e.adopt_test PROPERTIES TIMEOUT 900)  # it runs the command about a hundred times
   set_tests_properties(e2e.managed_test PROPERTIES TIMEOUT 900 COST 400)  # it waits for certificates to expire
   set_tests_properties(e2e.package_test PROPERTIES TIMEOUT 900)  # it installs a Debian first
-  set_tests_properties(e2e.recovery_test e2e.moving_test e2e.private_services_test PROPERTIES TIMEOUT 900 COST 400)  # each case starts a cluster
+  set_tests_properties(e2e.recovery_test e2e.moving_test e2e.ingress_test e2e.private_services_test PROPERTIES TIMEOUT 900 COST 400)  # each case starts a cluster
 
   # The tests of jobs run again in the production shape (production.py). Each case starts a cluster.
   foreach(name IN ITEMS

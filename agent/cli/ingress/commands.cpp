@@ -130,6 +130,12 @@ int disable(Call& call) {
   auto done = find(call, job_path);
   if (done && !done->is_null()) done = call.api().remove(job_path);
   if (!done) return call.fail("Error disabling ingress: " + done.error().text);
+  // The ports are free only when the tasks have ended.
+  for (int tries = 0; tries < 100; ++tries, call.io().sleep(200'000'000)) {
+    const Json allocs = find(call, std::string(job_path) + "/allocations").value_or(Json());
+    if (std::ranges::none_of(items(allocs), [](const Json& one) { return text(one, "ClientStatus") == "running"; }))
+      break;
+  }
   call.output("Ingress is disabled. Its settings, certificates and the owners of host names are kept.");
   return 0;
 }

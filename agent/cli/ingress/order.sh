@@ -20,6 +20,7 @@ order() {
 
 report() {
   pem=$(base64 -w0 "$work/certificates/$name.pem" 2>/dev/null)
+  # shellcheck disable=SC2016 # it keeps what follows the last line of progress
   log=$(sed -n '/\[INFO\]/{z;h}; s,^[0-9/]* [0-9:]* ,,; H; ${x;p}' $work/log | head -c 2000 | base64 -w0)
   printf '{"Items": {"directory": "%s", "pem": "%s", "log": "%s"}}' "$(printf %s "$directory" | base64 -w0)" "$pem" "$log" >$work/result
   printf 'X-Nomad-Token: %s\n' "$(cat /secrets/nomad_token)" >$work/header

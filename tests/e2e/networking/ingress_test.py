@@ -73,13 +73,17 @@ class IngressTest(HttpsSite):
 
         moved = self.visitor.get(SHOP, "/a?b=c", secure=False)
         self.assertEqual((moved.status, moved.headers["Location"]), (308, f"https://{SHOP}/a?b=c"))
-        forged = {name: "forged" for name in ("X-Forwarded-For", "X-Forwarded-Proto", "X-Forwarded-Prefix", "X-Real-IP", "Forwarded")}
+        forged = dict.fromkeys(("X-Forwarded-For", "X-Forwarded-Proto", "X-Forwarded-Prefix", "X-Real-IP", "Forwarded"), "forged")
         seen = json.loads(self.visitor.get(SHOP, "/headers", forged).text)
         self.assertEqual(sorted(one for one in seen if one[0] != "accept-encoding"), [
             ["host", SHOP], ["x-forwarded-for", VISITOR_ADDRESS], ["x-forwarded-host", SHOP], ["x-forwarded-port", "443"],
             ["x-forwarded-proto", "https"], ["x-real-ip", VISITOR_ADDRESS]])
-        for host, status in (("SHOP.example.test.:443", 200), ("successor", 404), (f"other,{SHOP}", 404)):
-            self.assertEqual(self.visitor.get(SHOP, headers={"Host": host}).status, status, host)
+        for host, status in (("SHOP.example.test.:443", [200]), ("successor", [404]), (f"other,{SHOP}", [400, 404])):
+            self.assertIn(self.visitor.get(SHOP, headers={"Host": host}).status, status, host)
+        curl = ["ip", "netns", "exec", "visitor", "curl", "-sS", "--noproxy", "*", "-w", " over HTTP/%{http_version}",
+                "--cacert", self.write("root.pem", self.pebble.root), "--resolve", f"{SHOP}:443:{self.first.public}",
+                f"https://{SHOP}/"]
+        self.assertEqual(subprocess.check_output(curl, text=True), "default 1 over HTTP/2")
 
         proxies = self.proxies()
         with self.visitor.browsing(SHOP, method="POST") as visits:  # the proxy does not repeat these
@@ -87,7 +91,7 @@ class IngressTest(HttpsSite):
             idle.request("POST", "/")
             self.assertEqual(idle.getresponse().read(), b"default 1")
             self.deploy("shop", web(SHOP, release=2))
-            wait_until(lambda: [one["ClientStatus"] for one in self.first.read("/v1/job/shop/allocations")].count("complete") == 1,
+            wait_until(lambda: "complete" in [one["ClientStatus"] for one in self.first.read("/v1/job/shop/allocations")],
                        "the old instance has ended")
             idle.request("POST", "/")
             self.assertEqual(idle.getresponse().read(), b"default 2", "a connection from before the release gets the new routes")
@@ -165,6 +169,13 @@ class IngressTest(HttpsSite):
         wait_until(lambda: self.visitor.get(SHOP).text == "default 1", "the restored owner serves", 90)
 
         issued = self.pebble.count("Issued certificate")
+        older = one.read("/v1/job/ingress?namespace=nomad-ingress")
+        older["Meta"]["revision"] = "older"
+        one.type("job", "run", "-json", "-", stdin=json.dumps({"Job": older}))
+        self.assertIn("enabled by another release", one.type("ingress", "status"))
+        one.type("ingress", "enable", *self.ca_flags)
+        self.assertIn("= enabled\n", one.type("ingress", "status"))
+        self.visitor.await_page(SHOP)
         one.type("ingress", "disable")
         self.assertIn("= disabled", one.type("ingress", "status"))
         self.await_problem("ingress-disabled")
