@@ -5,6 +5,8 @@
 #include <gmock/gmock.h>
 
 #include "core/api/overview/problem.hpp"
+#include "core/keyring/items.hpp"
+#include "core/keyring/root_keys.hpp"
 #include "core/model/event_details.hpp"
 #include "core/state/gates.hpp"
 #include "tests/core/api/fixture.hpp"
@@ -163,6 +165,25 @@ class Troubles : public Api {
     apply(
         state::AddMember{{.key_id = "s", .name = "s", .server = true, .expiration_time = now.wall + certificate_life}});
   }
+  /// Runs a healthy job whose host name has a certificate with these items, and a route without servers.
+  void publish(const keyring::Items& certificate) {
+    apply(keyring::rotation(view.held, keyring::make_root_key("secret", "key", now.wall), false, now.wall));
+    write("PUT", "/v1/namespace", R"({"Name": "nomad-ingress"})");
+    add_job(R"("Namespace": "nomad-ingress", "ID": "ingress",)");
+    for (const auto& [path, items] : std::map<std::string, keyring::Items>{{"settings", {{"email", "x"}}},
+                                                                           {"hosts/x_test", {{"namespace", "default"}}},
+                                                                           {"certificates/x_test", certificate}}) {
+      state::ChangeVariable change{model::VariableChange::set, {}, now.wall};
+      change.variable.namespace_ = "nomad-ingress";
+      change.variable.path = path;
+      keyring::seal_items(view.held, items, rng, change.variable);
+      apply(change);
+    }
+    add_job("", R"("Networks": [{"DynamicPorts": [{"Label": "p"}]}],
+                   "Services": [{"Name": "web", "Provider": "nomad", "PortLabel": "p", "Tags": ["ingress.host=x.test"]}],)");
+    report(place(), Run::running, {"Started"});
+    end_eval();
+  }
   void wait(Duration time) { now.wall = now.wall + time; }
 
   const std::string node_id = rng.uuid();
@@ -232,6 +253,8 @@ std::map<std::string_view, std::function<void(Troubles&)>> troubles() {
          t.add_job("", R"("Services": [{"Name": "web"}],)");
          t.report(t.place(), running, {"Started"});
        }},
+      {"host-unserved", [](Troubles& t) { t.publish({{"renews", "4000000000"}}), t.wait(2min); }},
+      {"host-certificate", [](Troubles& t) { t.publish({{"renews", "1"}, {"expires", "2"}}); }},
       {"deployment-failed", [](Troubles& t) { t.deploy(Status::failed); }},
       {"deployment-paused", [](Troubles& t) { t.deploy(Status::paused); }},
       {"needs-promotion", [](Troubles& t) { t.deploy(Status::running, {.desired_canaries = 1, .healthy_allocs = 1}); }},
@@ -295,6 +318,10 @@ const std::map<std::string_view, std::string> tested_in{
     {"agent-stopped", "tests/core/agent/presence_test.cpp"},
     {"member-without-node", "tests/core/api/members_test.cpp"},
     {"server-not-peer", "tests/core/api/members_test.cpp"},
+    {"host-invalid", "tests/e2e/networking/ingress_test.py"},
+    {"host-taken", "tests/e2e/networking/ingress_test.py"},
+    {"ingress-disabled", "tests/e2e/networking/ingress_test.py"},
+    {"ingress-package", "tests/e2e/networking/ingress_test.py"},
     {"run-failed", "tests/e2e/diagnosis/tested_causes_test.py"},
 };
 
