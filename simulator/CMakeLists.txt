@@ -19,7 +19,7 @@ simulator_library(simulator_generated drive/generated)
 target_link_libraries(simulator_generated PUBLIC core_state Boost::json PRIVATE core_migration)
 
 simulator_library(simulator_promises rules/jobs)
-target_link_libraries(simulator_promises PUBLIC core_state PRIVATE core_world PkgConfig::re2)
+target_link_libraries(simulator_promises PUBLIC core_state PRIVATE core_keyring core_world PkgConfig::re2)
 
 simulator_library(simulator_rest rules/rest)
 target_link_libraries(simulator_rest PUBLIC core_api core_scheduler core_server core_state)

@@ -95,6 +95,8 @@ constexpr checkers::RuleRow job_rows[] = {
              "A task gets as many devices as it asks for. They are healthy, meet its constraints, and belong to no "
              "other task."),
     job_rule("DERIVED", make_derived, "Indexes, totals, packed rows and snapshots equal what the rows give again."),
+    job_rule("HOSTNAME", make_host_names,
+             "A host name stays with its namespace, and its route follows that namespace's serving instances."),
     job_rule("KEPT", make_kept, "What an operator has set stays set until an operator changes it."),
 };
 

@@ -28,7 +28,8 @@ constexpr core::Duration time_to_resolve = 2min;  // a client may hold a check's
 // These tell of a past event, of a wait for an operator, or of a condition that the rule does not follow.
 constexpr std::string_view job_kinds_that_stay =
     "restarts reverted deployment-failed deployment-paused needs-promotion held run-timed-out run-overdue run-cut-off "
-    "run-failed line-stalled dependency-failed dependency-missing service-unregistered scheduling-failed";
+    "run-failed line-stalled dependency-failed dependency-missing service-unregistered scheduling-failed "
+    "host-invalid host-taken host-certificate ingress-disabled";
 // Each of these says that an agent is away or cannot work.
 constexpr std::string_view kinds_of_absence =
     "node-down node-disconnected node-silent node-impaired agent-stopped server-failed server-impaired server-not-peer "
