@@ -104,7 +104,8 @@ server {
         self.assertIn(words, errors)
 
     def database(self):
-        self.run_job(self.follower, "db", script=f"exec {sys.executable} {self.write('server.py', SERVER)}", group=PORTS, memory=64)
+        script = f"exec {sys.executable} {self.write('server.py', SERVER)}"
+        self.run_job(self.follower, "db", script=script, group=PORTS, memory=64)
         return self.listening()
 
     def listening(self):
@@ -182,14 +183,19 @@ server {
 
     def test_a_one_off_command_has_the_tasks_secrets_and_leaves_the_job_alone(self):
         self.shop()
+
         def facts():
             return [self.follower.read(f"/v1/job/shop{path}") for path in ("", "/summary", "/deployments", "/services")]
         before = facts()
-        script = 'echo $COLOUR $PASSWORD $KEY $NOMAD_JOB_ID $NOMAD_JOB_NAME "[$NOMAD_PORT_sql]"; ls $NOMAD_ALLOC_DIR; cat; echo oh >&2; exit 7'
+        script = ('echo $COLOUR $PASSWORD $KEY $NOMAD_JOB_ID $NOMAD_JOB_NAME "[$NOMAD_PORT_sql]"; '
+                  'ls $NOMAD_ALLOC_DIR; cat; echo oh >&2; exit 7')
         with self.rights("submit-job", "dispatch-job"):
             self.refuses("alloc-exec", "job", "exec", "shop", "true")
+        self.run_job(self.follower, "isolated", support.job("isolated", count=0).replace("raw_exec", "exec"))
         with self.rights("alloc-exec"):
             self.refuses("alloc-node-exec", "job", "exec", "shop", "true")
+            unused = self.follower.put("/v1/job/isolated/exec")["JobID"]
+        self.follower.nomad("job", "stop", "-detach", unused)
         with self.rights("alloc-exec", "alloc-node-exec"):
             self.assertEqual(self.follower.nomad("job", "exec", "shop", "--", "sh", "-c", script, stdin="input\n"),
                              (7, "red sesame k1 shop shop []\ndata\nlogs\ntmp\ninput\n", "oh\n"))
@@ -209,7 +215,7 @@ server {
     def test_a_one_off_command_ends_with_its_caller_and_tells_why_it_cannot_start(self):
         self.shop()
         for lose in (lambda cli: cli.kill(), lambda cli: self.follower.crash()):
-            cli = in_background(self, self.follower, "job", "exec", "shop", "sh", "-c", "nohup sleep 3600 >/dev/null & echo $!; wait")
+            cli = in_background(self, self.follower, "job", "exec", "shop", "sh", "-c", "setsid sleep 3600 & echo $!; wait")
             process = support.Process(int(cli.stdout.readline()))
             lose(cli)
             wait_until(lambda: not process.lives(), "the command has ended")
@@ -224,9 +230,10 @@ server {
         self.assertIn("No problems", self.follower.nomad("operator", "problems")[1])
 
     def test_the_last_crash_outlasts_collections(self):
-        script = f"if mkdir {self.folder}/1 || mkdir {self.folder}/2; then echo panic in $NOMAD_ALLOC_ID; exit 2; fi; exec sleep 3600"
+        script = f"cd {self.folder}; if mkdir 1 || mkdir 2; then echo panic in $NOMAD_ALLOC_ID; exit 2; fi; exec sleep 3600"
         policy = 'reschedule {\n delay = "5s"\n delay_function = "constant"\n}\nupdate { max_parallel = 0 }'
         self.run_job(self.follower, "web", support.job("web", script, group=policy).replace("attempts = 3", "attempts = 0"))
+
         def has_only_the_last_crash():
             failed = self.follower.allocs("web", "failed")
             running = self.follower.allocs("web", "running")

@@ -104,7 +104,8 @@ plugin "docker" {{
         groups = [{"name": "engine", "mode": "host", "to": "to = 5432", "config": 'ports = ["echo"]'},
                   {"name": "group", "mode": "bridge", "to": "to = 5432", "config": ""},
                   {"name": "host", "mode": "host", "to": "", "config": 'network_mode = "host"'}]
-        self.run_job(self.dev, "echo", 'job "echo" {' + "".join(ECHO % {**one, "image": self.engine.image} for one in groups) + "}")
+        text = "".join(ECHO % {**one, "image": self.engine.image} for one in groups)
+        self.run_job(self.dev, "echo", f'job "echo" {{{text}}}')
         self.addCleanup(wait_until, lambda: not self.engine.containers(), "the containers are removed")
         self.addCleanup(self.dev.nomad, "job", "stop", "echo")
         data = bytes(range(256)) * 8192
@@ -130,7 +131,7 @@ plugin "docker" {{
             source = "named"
             target = "/named"
           }}"""})
-        script = "cat /etc/settings /media/file /shown/file; ls -d /data /bound /named 2>/dev/null; touch /media/new 2>/dev/null || exit 9"
+        script = "cat /etc/settings /media/file /shown/file; ls -d /data /bound /named; touch /media/new || exit 9"
         code, output, errors = self.dev.nomad("job", "exec", "shop", "sh", "-c", script)
         self.assertEqual((code, output), (9, "sesame\nmedia\nmedia\n"), errors)
         for volume in ("data", f"{self.folder}/data", "named"):
