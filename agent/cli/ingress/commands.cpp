@@ -77,7 +77,8 @@ std::expected<Json, ApiError> install(Call& call, const Json& settings, bool are
                     {"Rules", policy_rules},
                     {"JobACL", object{{"Namespace", own_namespace}, {"JobID", core::server::ingress::own_job}}}});
   if (!done && done.error().status != 400) return done;  // 400: ACLs are disabled
-  if (are_new && !(done = put(call, "/v1/var/settings", object{{"Items", settings}}))) return done;
+  done = are_new ? put(call, "/v1/var/settings", object{{"Items", settings}}) : Json();
+  if (!done) return done;
   if (const auto account = await_account(call); !account) return std::unexpected(account.error());
   object files;
   for (const auto& [name, content] : job_files()) files[name] = core::describe::to_base64(content);
