@@ -92,7 +92,7 @@ class IngressDuty : public testing::Test {
     alloc.job_id = id;
     alloc.name = id + ".web[0]";
     alloc.task_group = "web";
-    alloc.node_id = "n0";
+    alloc.node_id = ip == "10.0.0.2" ? "n1" : "n0";
     alloc.allocated_resources.shared.ports.push_back({"http", 20000, 8000, ip});
     apply(state::ApplyPlanResult{.job = job, .placements = {alloc}, .time = bench.world.now});
     alloc.client_status = model::ClientStatus::running;
@@ -231,6 +231,18 @@ TEST_F(IngressDuty, AFailingNameBacksOffAndChangesMachines) {
   EXPECT_TRUE(is_ordered("y.test"));
   pass(3min);
   EXPECT_THAT(read("orders", "y.test").text("error"), testing::HasSubstr("did not finish"));
+}
+
+TEST_F(IngressDuty, ADrainingMachineIsTheLastToOrder) {
+  start_proxies();
+  for (const std::string node : {"n0", "n1"}) {
+    const std::string name = node + ".test";
+    apply(state::DrainNode{.node_id = node, .drain = model::DrainStrategy{}, .meta = {}});
+    submit("a", {name});
+    EXPECT_NE(bench.state().alloc(read("orders", name.c_str()).text("alloc"))->node_id, node);
+    answer(pem(90h), name.c_str());
+    apply(state::DrainNode{.node_id = node, .drain = std::nullopt, .meta = {}});
+  }
 }
 
 TEST_F(IngressDuty, KeepsABadResultFromTheProxies) {

@@ -94,6 +94,9 @@ std::vector<std::string> orderers(Ledger& ledger) {
       out.push_back(alloc->id);
     return true;
   });
+  // A drain would cut the order off, and the next attempt has to wait.
+  std::ranges::stable_partition(
+      out, [&](const std::string& id) { return !ledger.state.node(ledger.state.alloc(id)->node_id)->drain_strategy; });
   return out;
 }
 
