@@ -32,6 +32,8 @@ DnsName queried_dns_name(const world::DnsQueried& query, const DnsSettings& sett
       is_plain_dns_label(query.labels.front()) &&
       (query.type == world::dns_type::a || query.type == world::dns_type::aaaa))
     name = {.kind = DnsName::Kind::service, .service = query.labels.front(), .is_short = true, .is_bare = true};
+  // Compose files have names such as "my_db", which a service cannot have.
+  if (name.is_short) std::ranges::replace(name.service, '_', '-');
   if (name.namespace_.empty()) name.namespace_ = own_namespace.empty() ? model::default_namespace : own_namespace;
   return name;
 }

@@ -102,8 +102,6 @@ DnsName parse_dns_name(std::span<const std::string> labels, std::string_view dom
   if (has_short_names && (labels.size() == 2 || labels.size() == 3) && dns_lower(labels[1]) == short_name_label) {
     DnsName out = dns_service_name(labels.first(1), labels.size() == 3 ? labels[2] : "");
     out.is_short = out.kind == DnsName::Kind::service;
-    // Compose files have names such as "my_db", which a service cannot have.
-    std::ranges::replace(out.service, '_', '-');
     return out;
   }
   const std::string& top = labels.back();

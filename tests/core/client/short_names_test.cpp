@@ -20,6 +20,7 @@ TEST(ShortNames, TakeNoNameAway) {
   EXPECT_EQ(short_name_in({"db", "virtual", "other", "nomad"}).namespace_, "other");
   EXPECT_EQ(short_name_in({"my_db", "virtual", "nomad"}).service, "my-db");
   EXPECT_TRUE(short_name_in({"db"}).is_bare);
+  EXPECT_EQ(short_name_in({"my_db"}).service, "my-db");
   EXPECT_EQ(short_name_in({"db", "service", "virtual", "nomad"}).namespace_, "virtual");
   EXPECT_EQ(short_name_in({"blue", "virtual", "service", "nomad"}).service, "virtual");
   EXPECT_EQ(short_name_in({"example", "com", "virtual", "nomad"}).kind, DnsName::Kind::missing);
