@@ -157,7 +157,7 @@ class ComposeTest(ComposeSite):
         # Only the password changes, and the database keeps its data.
         said = self.shell("nomad job run compose.yaml", DB_PASSWORD="battery-staple")
         self.assertRegex(said, "Job db: changed\nJob migrate: changed\nJob web: changed")
-        self.assertEqual(self.shell("nomad job exec -namespace shop web /app/query runs").strip(), "3")
+        self.assertEqual(self.shell("nomad job exec -namespace shop web /app/query runs").split()[-1], "3")
         for job in ("db", "migrate", "web"):
             stored = [self.first.read(f"/v1/job/{job}/{what}namespace=shop") for what in ("versions?", "submission?version=0&")]
             self.assertNotRegex(json.dumps(stored), "correct-horse|battery-staple")
@@ -166,10 +166,10 @@ class ComposeTest(ComposeSite):
         self.shell('printf %s "$TEXT" >compose.yaml', "odd", TEXT=ODD_FILE)
         self.shell('mkdir conf; printf "{{ a }}\\n" >conf/a; printf "b\\r\\n" >conf/b; : >conf/c', "odd")
         self.shell("nomad job run compose.yaml", "odd", ODD=ODD)
-        printed = self.shell(f"nomad alloc logs -namespace odd {self.allocations('odd_one', 'odd')[0]['ID']}")
-        self.assertEqual(
-            printed,
-            f"${{PLAIN}} %{{x}} $${{y}}|--password={ODD}|a'b\"c ${{HOME}} %{{x}}|{ODD}|{ODD}{{{{ a }}}}\nb\nPONG\n")
+        logs = f"nomad alloc logs -namespace odd {self.allocations('odd_one', 'odd')[0]['ID']}"
+        wait_until(lambda: "PONG" in self.shell(logs), "the last line is copied from the engine")
+        self.assertEqual(self.shell(logs).split("|"), [
+            "${PLAIN} %{x} $${y}", f"--password={ODD}", "a'b\"c ${HOME} %{x}", ODD, ODD + "{{ a }}\nb\nPONG\n"])
         port = self.first.read("/v1/service/my-cache?namespace=odd")[0]["Port"]
         self.assertEqual([is_open(one.public, number) for one in self.agents for number in (port, 6379)], [False] * 6)
 

@@ -80,7 +80,7 @@ bool runs_once(const Draft& draft, const std::string& restart, const std::list<D
     });
   };
   if (is_awaited(completed) || draft.service["deploy"]["mode"].text.ends_with("-job")) return true;
-  if (draft.file.has_ports || is_awaited("service_healthy") || restart == "always" || restart == "unless-stopped" ||
+  if (draft.is_server || is_awaited("service_healthy") || restart == "always" || restart == "unless-stopped" ||
       restart == "any")
     return false;
   if (restart == "no" || restart == "none") return true;

@@ -48,6 +48,7 @@ struct Draft {
   std::vector<std::string> volumes{};  // that it mounts
   bool may_overlap = true;             // no volume or static port keeps two versions from running side by side
   bool has_host_name = false;
+  bool is_server = false;      // its ports are not just those of an image whose tools it runs
   bool reads_secrets = false;  // through a `secret` block
 
   const Node& get(std::string_view key) { return project.get(service, key); }

@@ -210,8 +210,11 @@ void infer_ports(Draft& draft, const std::list<Draft>& drafts, const std::vector
     if (std::ranges::any_of(names, [&](const std::string& name) { return other.settings.contains(name); }))
       is_called |= add_called_ports(other.settings, hosts, ports);
   }
+  draft.is_server = !ports.all.empty() || is_called;
   if (RE2::FullMatch(draft.image, repository, &image) && (image != "php" || draft.image.contains("fpm")))
     ports.add_usual(image);
+  draft.is_server =
+      !ports.all.empty() && (draft.is_server || !(draft.service["command"] || draft.service["entrypoint"]));
   if (!ports.inferred.empty())
     draft.project.note(draft.service,
                        fmt::format("{} seems to listen on port {}. List any other that is called in expose", names[0],

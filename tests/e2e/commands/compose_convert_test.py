@@ -209,10 +209,11 @@ class ConvertTest(unittest.TestCase):
                     depends_on: {up: {condition: service_completed_successfully}}}
               up: {image: "app:2", depends_on: [db]}
               db: {image: redis, restart: "no"}
+              zap: {image: redis, restart: "no", command: redis-cli -h db flushall}
             """)
         self.assertEqual(re.findall(r"job run jobs/(\w+)", self.nomad("job", "convert", "compose.yaml").stdout),
-                         ["db", "up", "web"])
-        self.assertEqual([self.job(name)["Type"] for name in ("db", "up", "web")], [None, "batch", None])
+                         ["db", "up", "web", "zap"])
+        self.assertEqual([self.job(name)["Type"] for name in ("db", "up", "web", "zap")], [None, "batch", None, "batch"])
         self.assertEqual([self.job(name)["Meta"] for name in ("up", "web")], [{"image_of_up": "app:2"}] * 2)
         self.assertEqual(self.task("web")["Services"][0]["Tags"], ["ingress.host=a.example.com"])
         self.assertTrue(self.group("web")["Update"]["StartBeforeStop"])
