@@ -121,6 +121,56 @@ TEST(ClientTasks, FoldersOfWorkThatHasEndedByItselfAreCollected) {
   EXPECT_EQ(rig.dirs_.size(), 1U);
 }
 
+TEST(ClientTasks, TheFolderOfTheLastCrashIsCollectedLast) {
+  client::Config config = Rig::default_config();
+  config.gc_max_allocs = 1;
+  Rig rig(config);
+  rig.run(1s);
+  model::Job job = Rig::job_of({Rig::task("t")});
+  job.task_groups[0].restart_policy->attempts = 0;
+  for (const char* const id : {"a1", "a2", "a3"}) {
+    rig.place(id, job);
+    rig.run(10s);
+  }
+  rig.exit_task("a2", "t", 2);
+  rig.run(1ms);
+  rig.exit_task("a1", "t", 2);
+  rig.run(1ms);
+  rig.stop("a3");
+  rig.run(10s);
+  EXPECT_EQ(rig.dirs_, std::set<std::string>{"a1"});
+}
+
+TEST(ClientTasks, AOneOffAllocationLastsAsLongAsItsSessions) {
+  Rig rig;
+  rig.run(1s);
+  model::Job job = Rig::job_of({Rig::task("t")}, "batch");
+  job.id = "web/exec-1";
+  job.parent_id = "web";
+  for (const char* const id : {"unused", "left", "restarted"}) rig.place(id, job);
+  rig.run(5s);
+  rig.intercept_ = [](const world::Effect& effect) {
+    return core::base::holds_alternative<world::OpenSession>(effect) ||
+           core::base::holds_alternative<world::CloseSession>(effect);
+  };
+  rig.tell(world::OpenSession{{1}, {"left", "t"}, {"sh"}});
+  rig.tell(world::OpenSession{{2}, {"left", "t"}, {"sh"}});
+  rig.tell(world::OpenSession{{3}, {"restarted", "t"}, {"sh"}});
+  rig.tell(world::CloseSession{{1}});
+  rig.run(5min);
+  EXPECT_EQ(rig.running("unused"), 0);
+  EXPECT_EQ(rig.running("left"), 1);
+  rig.tell(world::CloseSession{{2}});
+  rig.run(2s);
+  EXPECT_EQ(rig.told("left").client_status, model::ClientStatus::complete);
+  EXPECT_EQ(rig.dirs_, std::set<std::string>{"restarted"});
+  rig.crash();
+  rig.boot();
+  rig.run(35s);
+  EXPECT_EQ(rig.running("restarted"), 0);
+  EXPECT_TRUE(rig.dirs_.empty());
+}
+
 TEST(ClientTasks, ADirectoryThatCannotBeMadeFailsTheAllocation) {
   Rig rig;
   rig.run(1s);
