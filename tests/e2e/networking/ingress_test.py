@@ -34,6 +34,7 @@ http.server.ThreadingHTTPServer(("", 8000), Page).serve_forever()
 def web(*names, count=1, release=1):
     pace = 'min_healthy_time = "1s"\nstart_before_stop = true'
     return group("web", WEB.replace("RELEASE", str(release)), port='port "http" { to = 8000 }', more=f"""count = {count}
+    shutdown_delay = "10s"
     update {{\n{pace}\n}}
     migrate {{\n{pace}\n}}
     service {{
@@ -64,7 +65,7 @@ class IngressTest(HttpsSite):
 
     def test_a_release_a_renewal_and_a_drain_lose_no_request(self):
         self.form(3)
-        self.enable_ingress(lifetime=45)
+        self.enable_ingress(lifetime=75)
         self.deploy("shop", web(SHOP))
         self.assertEqual(self.visitor.await_page(SHOP), "default 1")
         self.assertEqual(self.pebble.count("Issued certificate"), 1)
