@@ -162,6 +162,12 @@ class ComposeTest(ComposeSite):
             stored = [self.first.read(f"/v1/job/{job}/{what}namespace=shop") for what in ("versions?", "submission?version=0&")]
             self.assertNotRegex(json.dumps(stored), "correct-horse|battery-staple")
 
+    def take_the_name(self):
+        service = {"image": "redis:7", "command": "redis-server", "labels": {"ingress.host": SHOP}}
+        self.shell('echo "$TEXT" >a.yaml', "rival", TEXT=json.dumps({"services": {"db": service}}))
+        self.assertIn("is deployed, but has the problems above", self.shell("nomad job run a.yaml", "rival", 1))
+        self.assertEqual(self.visitor.await_page(SHOP), "release 2\n")
+
     def run_odd_project(self):
         self.shell('printf %s "$TEXT" >compose.yaml', "odd", TEXT=ODD_FILE)
         self.shell('mkdir conf; printf "{{ a }}\\n" >conf/a; printf "b\\r\\n" >conf/b; : >conf/c', "odd")
@@ -180,6 +186,7 @@ class ComposeTest(ComposeSite):
         self.assertIn("Job my_cache is no longer in the project", said)
         self.assertIn("Volume odd_own is not in use", said)
         self.assertIn("Job db: runs again", self.shell("nomad job run one.yaml", "odd", 2))
+        self.assertIn("job stop -purge", self.shell("sed s/no/always/ one.yaml >two.yaml; nomad job run two.yaml", "odd", 1))
         self.shell("nomad job convert one.yaml >/dev/null && nomad job run -detach jobs/db.nomad.hcl", "odd")
         self.assertIn("was not run from this project", self.shell("nomad job run one.yaml", "odd", 1))
 
@@ -190,6 +197,7 @@ class ComposeTest(ComposeSite):
         self.drain_a_web_server()
         wait_until(lambda: "No problems" in self.first.problems(), "there are no problems")
         self.run_again()
+        self.take_the_name()
         self.run_odd_project()
 
 

@@ -1,4 +1,5 @@
 // Translates the keys of a service that describe its container.
+#include <algorithm>
 #include <array>
 
 #include <fmt/format.h>
@@ -125,7 +126,8 @@ void translate_environment(Draft& draft) {
   for (const Node& entry : draft.project.each(draft.get("environment"))) {
     if (!entry) continue;
     const bool is_secret =
-        draft.project.interpolated.contains(entry.place) || sounds_secret(entry.key) || contains_secret(entry.text);
+        draft.project.interpolated.contains(entry.place) || sounds_secret(entry.key) || contains_secret(entry.text) ||
+        std::ranges::any_of(draft.passwords, [&](const auto& one) { return entry.text.contains(one.first); });
     values[entry.key] = is_secret && !entry.text.empty() ? draft.hidden(entry.key, entry.text) : quote(entry.text);
     draft.settings += fmt::format("{}={}\n", entry.key, entry.text);
   }

@@ -23,7 +23,7 @@ constexpr std::array<std::pair<const char*, const char*>, 10> left_out{{
     {"ipv[46]_address|ipam|link_local_ips|external_links|domainname", "Call services by their names"},
     {"driver|driver_opts", "For storage from elsewhere, register its mounted directory as a host volume"},
     {"volumes_from", "Mount a named volume in both services"},
-    {"label_file|annotations", "Use labels"},
+    {"label_file|annotations|labels", "Put labels into the key labels of the service itself"},
     {"use_api_socket", "Mount Docker's socket"},
     {"restart", "A job is not restarted with its dependencies. Use nomad job restart"},
     {"blkio_config|cgroup_parent|credential_spec|isolation|mem_swappiness|memswap_limit|oom_kill_disable|models|"
@@ -83,11 +83,12 @@ bool runs_once(const Draft& draft, const std::string& restart, const std::list<D
   if (draft.is_server || is_awaited("service_healthy") || restart == "always" || restart == "unless-stopped" ||
       restart == "any")
     return false;
-  if (restart == "no" || restart == "none") return true;
-  draft.project.note(draft.service,
-                     fmt::format("{} is started again whenever it ends. If it should run once, set restart: \"no\"",
-                                 draft.service.key));
-  return false;
+  const bool is_once = restart == "no" || restart == "none";
+  draft.project.note(
+      draft.service,
+      draft.service.key + (is_once ? " runs once, and job run waits for its end. If it has none, set restart: always"
+                                   : " is started again whenever it ends. If it should run once, set restart: \"no\""));
+  return is_once;
 }
 
 void translate_policies(Draft& draft, const std::list<Draft>& drafts) {
@@ -116,6 +117,11 @@ void translate_policies(Draft& draft, const std::list<Draft>& drafts) {
     if (!is_global) draft.group.add("reschedule").set("attempts", "0");
     return;
   }
+  const auto waits = [&](const Draft& other) { return bool(other.service["depends_on"][draft.service.key]); };
+  if (!draft.file.has_ports && (draft.is_server || std::ranges::any_of(drafts, waits)))
+    project.warn(
+        draft.service,
+        draft.service.key + " has no known port, so other services cannot call it. If they do, add expose: [PORT]");
   // Docker never gives up on a container.
   draft.group.add("restart")
       .set("attempts", 10)
@@ -127,7 +133,8 @@ void translate_policies(Draft& draft, const std::list<Draft>& drafts) {
     draft.group.only("update").set("max_parallel", *parallel);
   if (project.text(update, "failure_action") == "rollback") draft.group.only("update").set("auto_revert", "true");
   const std::string order = project.text(update, "order");
-  if (draft.file.has_ports) draft.group.set("shutdown_delay", "\"2s\"");
+  // A proxy learns later than a short name that an instance is leaving.
+  if (draft.file.has_ports) draft.group.set("shutdown_delay", draft.has_host_name ? "\"10s\"" : "\"2s\"");
   if (order == "start-first" && (!draft.may_overlap || is_global))
     project.warn(update["order"],
                  "start-first is left out, because two versions cannot share a volume or a published port");
@@ -153,11 +160,11 @@ void translate_dependencies(Draft& draft, std::list<Draft>& drafts) {
     if (!condition.empty() && condition != completed && condition != "service_started" &&
         condition != "service_healthy")
       project.error(*link, "condition must be service_started, service_healthy or service_completed_successfully");
-    draft.file.dependencies.push_back(other->file.name);
     if (other->file.is_batch && condition != completed) {
       project.note(*link, fmt::format("{} runs once, and is not waited for without condition: {}", name, completed));
       continue;
     }
+    draft.file.dependencies.push_back(other->file.name);
     Block& job = draft.job.only("dependency").add("job").set("name", quote(other->file.name));
     if (condition != completed) {
       job.set("status", "\"jobRunning\"");
@@ -223,9 +230,11 @@ Conversion convert(const Streams& io, Project& project, const Options& options, 
   if (networks.children.size() > 1 || (!networks.children.empty() && networks.children[0].weight() > 2))
     project.warn(networks, "networks are left out: all services of the cluster can reach each other and the internet");
 
+  const Variables passwords = find_passwords(services);
   std::list<Draft> drafts;
   for (const Node& service : project.each(services)) {
-    Draft& draft = drafts.emplace_back(Draft{project, service, {sanitized(service.key, '-', "_"), "", {}, {}}});
+    Draft& draft =
+        drafts.emplace_back(Draft{project, passwords, service, {sanitized(service.key, '-', "_"), "", {}, {}}});
     draft.job.set("namespace", quote(conversion.name_space));
     for (const char* const key : {"extends", "profiles", "attach", "develop"}) project.skip(service, key);
     translate_container(draft, options);

@@ -11,6 +11,7 @@
 #include "agent/cli/jobs/job_versions.hpp"
 #include "agent/cli/jobs/monitor.hpp"
 #include "agent/cli/jobs/plan_format.hpp"
+#include "agent/cli/jobs/problem_format.hpp"
 #include "agent/cli/variables/var_spec.hpp"
 #include "agent/cli/volumes/spec.hpp"
 #include "core/base/text.hpp"
@@ -63,13 +64,19 @@ class Deployer {
     if (!has_failed_) report(false);
     // The servers would take a database's old version for serving, so a job is submitted once its dependencies are up.
     std::set<std::string> up;
+    // A one-off job that nothing waits for may run for long, and must not hold up the others.
+    std::ranges::stable_partition(steps_, [&](const Step& step) {
+      return !step.job->file.is_batch || std::ranges::any_of(release_.jobs, [&](const Release::Job& other) {
+        return std::ranges::count(other.file.dependencies, step.job->file.name) > 0;
+      });
+    });
     for (const Step& step : steps_) {
       for (Step& ready : steps_)
         if (std::ranges::all_of(ready.job->file.dependencies, [&](const auto& name) { return up.contains(name); }))
           submit(ready);
       const std::string& name = *up.insert(step.job->file.name).first;
       if (has_failed_ || detach || step.action == Action::none) continue;
-      call_.output(call_.paint().bold("\nJob " + name));
+      call_.output(call_.paint().bold("\nWaiting for job " + name + (step.job->file.is_batch ? " to end" : "")));
       const int code = step.action == Action::watch
                            ? (monitor_deployment(call_, text(step.answer, "ID"), verbose) ? 0 : 1)
                            : monitor_submission(call_, step.answer, step.job->file.is_batch, verbose);
@@ -80,9 +87,7 @@ class Deployer {
                       name, release_.name_space));
       return code;
     }
-    if (!has_failed_ && !detach)
-      call_.output(fmt::format("Project {} is up, in the namespace {}", release_.project, release_.name_space));
-    return has_failed_ ? 1 : 0;
+    return has_failed_ ? 1 : detach ? 0 : conclude();
   }
 
  private:
@@ -167,6 +172,12 @@ class Deployer {
           fmt::format("The job {} in the namespace {} was not run from this project, and is not replaced. Purge it, or "
                       "give the project another name with -project",
                       job.file.name, release_.name_space));
+    if (const std::string type = text(job.job, "Type");
+        current.is_object() && text(current, "Type") != (type.empty() ? "service" : type))
+      fail(
+          fmt::format("The job {0} is a {1} job, and a job cannot change its type. First run: nomad job stop -purge "
+                      "-namespace {2} {0}",
+                      job.file.name, text(current, "Type"), release_.name_space));
     // This also finds what the servers would refuse.
     if (has_namespace_)
       step.diff = at(put(step.path + "/plan", boost::json::object{{"Job", job.job}, {"Diff", true}}), "Diff");
@@ -245,6 +256,24 @@ class Deployer {
           std::ranges::count(release_.volumes, text(volume, "Name"), &VolumeFile::name) == 0)
         call_.warn(
             fmt::format("Volume {} is not in use by these services, and is kept with its data", text(volume, "Name")));
+  }
+
+  // Jobs that are deployed can still be of no use, as when another namespace has their host name.
+  int conclude() {
+    bool is_critical = false;
+    const Json rows = call_.api().get("/v1/jobs/health").value_or(Json());
+    for (const Json& row : items(rows)) {
+      if (items(row, "Problems").empty() ||
+          std::ranges::count(release_.jobs, text(row, "ID"), [](const Release::Job& one) { return one.file.name; }) ==
+              0)
+        continue;
+      call_.warn(fmt::format("Job {}:{}", text(row, "ID"), format_job_problems(row, call_.style())));
+      for (const Json& problem : items(row, "Problems")) is_critical |= text(problem, "Severity") == "critical";
+    }
+    if (is_critical)
+      return call_.fail(fmt::format("Project {} is deployed, but has the problems above", release_.project));
+    call_.output(fmt::format("Project {} is up, in the namespace {}", release_.project, release_.name_space));
+    return 0;
   }
 
   Call& call_;

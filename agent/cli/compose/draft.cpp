@@ -8,6 +8,16 @@
 #include "agent/cli/output/columns.hpp"
 
 namespace agent::cli::compose {
+namespace {
+
+constexpr std::size_t min_password_bytes = 6;  // shorter values occur in other text by chance
+
+bool is_secret_option(const std::string& word) {
+  static const RE2 option(R"((?i)--?[\w.-]*(pass|password|secret|token|api-?key|auth))");
+  return RE2::FullMatch(word, option);
+}
+
+}  // namespace
 
 Block& Block::set(std::string_view name, const std::string& value) {
   attributes += fmt::format("{} = {}\n", name, value);
@@ -60,9 +70,30 @@ bool sounds_secret(std::string_view name) {
 
 bool contains_secret(std::string_view text) {
   static const RE2 secret(
-      R"(PRIVATE KEY|://[^/\s@:]*:[^\s@$][^\s@]*@|(?i)(password|passwd|pwd|secret|token|[a-z]_key|apikey)["']?[ \t]*([=:]|>)[ \t]*["']?[^\s$"'{<]|requirepass +[^\s$"]|identified by)",
+      R"(PRIVATE KEY|\b(sk_live_|sk-|ghp_|github_pat_|glpat-|xox[bp]-|AKIA)[\w-]{8}|://[^/\s@:]*:[^\s@$][^\s@]*@|(?i)(password|passwd|pwd|secret|token|[a-z]_key|apikey)["']?[ \t]*([=:]|>)[ \t]*["']?[^\s$"'{<]|requirepass +[^\s$"]|identified by)",
       RE2::Latin1);
   return RE2::PartialMatch({text.data(), text.size()}, secret);
+}
+
+Variables find_passwords(const Node& services) {
+  Variables out;
+  std::string others;  // a password such as "postgres" is also a user's or an image's name
+  const auto add = [&](const std::string& name, const std::string& value) {
+    if (value.size() >= min_password_bytes && !value.starts_with('/')) out.emplace(value, name);
+  };
+  for (const Node& service : services.children) {
+    others += service.key + '\n' + service["image"].text + '\n';
+    for (const Node& entry : service["environment"].children) {
+      if (sounds_secret(entry.key)) add(entry.key, entry.text);
+      if (entry.key.contains("USER") || entry.key.ends_with("_DB") || entry.key.ends_with("DATABASE"))
+        others += entry.text + '\n';
+    }
+    const auto& words = service["command"].children;
+    for (std::size_t i = 1; i < words.size(); ++i)
+      if (is_secret_option(words[i - 1].text) && !words[i].text.starts_with('-')) add("argument", words[i].text);
+  }
+  std::erase_if(out, [&](const auto& one) { return others.contains(one.first); });
+  return out;
 }
 
 std::string Draft::store(const std::string& name, const std::string& value) {
@@ -87,13 +118,16 @@ std::string Draft::expression(const Node& scalar, bool is_config) {
   // The client interpolates `config` once more.
   if (is_config) RE2::GlobalReplace(&text, opening, "\\1\\1{");
   // A control character stands for each secret until the text is quoted, which spells it \u0001.
-  Variables used;
+  Variables used, candidates = passwords;
   if (const auto found = project.interpolated.find(scalar.place); found != project.interpolated.end())
-    for (const auto& [name, value] : found->second) {
-      if (value.empty() || !(sounds_secret(name) || contains_secret(value)) || !whole.contains(value)) continue;
-      if (RE2::GlobalReplace(&text, RE2::QuoteMeta(value), "$\1") == 0 || !used.empty()) return hidden(name, whole);
-      used[name] = value;
-    }
+    for (const auto& [name, value] : found->second)
+      if (!value.empty() && (sounds_secret(name) || (value.size() > min_password_bytes && value != project.name)))
+        candidates[value] = name;
+  for (const auto& [value, name] : candidates) {
+    if (!whole.contains(value)) continue;
+    if (RE2::GlobalReplace(&text, RE2::QuoteMeta(value), "$\1") == 0 || !used.empty()) return hidden("argument", whole);
+    used[name] = value;
+  }
   if (contains_secret(text) || text.contains("$$\1") || whole.contains('\1') || whole.contains("$\\u0001"))
     return hidden(scalar.key.empty() ? "argument" : scalar.key, whole);
   std::string out = quote(text);
@@ -105,7 +139,6 @@ std::string Draft::expression(const Node& scalar, bool is_config) {
 }
 
 std::vector<std::string> Draft::expressions(const Node& list, bool is_config) {
-  static const RE2 option(R"((?i)--?[\w.-]*(pass|password|secret|token|api-?key|auth))");
   std::vector<std::string> out;
   const auto items = project.each(list);
   // A secret with quotes or spaces may have changed when the command was split, and could not be found in it.
@@ -116,7 +149,7 @@ std::vector<std::string> Draft::expressions(const Node& list, bool is_config) {
       hides_all |= sounds_secret(name) &&
                    std::ranges::none_of(items, [&](const Node& item) { return item.text.contains(value); });
   for (std::size_t i = 0; i < items.size(); ++i) {
-    const bool follows_option = i > 0 && RE2::FullMatch(items[i - 1].text, option) && !items[i].text.starts_with('-');
+    const bool follows_option = i > 0 && is_secret_option(items[i - 1].text) && !items[i].text.starts_with('-');
     const bool is_hidden = (hides_all || follows_option) && !items[i].text.empty();
     out.push_back(is_hidden ? hidden("argument", project.text(items[i])) : expression(items[i], is_config));
   }

@@ -38,8 +38,13 @@ bool sounds_secret(std::string_view name);
 /// Whether the text seems to contain a private key or a password.
 bool contains_secret(std::string_view text);
 
+/// Returns the passwords that stand in the services' environments and commands, so that they are hidden elsewhere, too.
+/// The keys are the passwords, and the values their names.
+Variables find_passwords(const Node& services);
+
 struct Draft {
   Project& project;
+  const Variables& passwords;
   const Node& service;
   JobFile file{};
   Block job{}, group{"group " + quote(file.name)}, task{"task " + quote(file.name)}, config{"config"};
@@ -48,7 +53,7 @@ struct Draft {
   std::vector<std::string> volumes{};  // that it mounts
   bool may_overlap = true;             // no volume or static port keeps two versions from running side by side
   bool has_host_name = false;
-  bool is_server = false;      // its ports are not just those of an image whose tools it runs
+  bool is_server = false;      // it is called, or has ports, other than those of an image whose tools it runs
   bool reads_secrets = false;  // through a `secret` block
 
   const Node& get(std::string_view key) { return project.get(service, key); }

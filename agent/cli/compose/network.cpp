@@ -106,6 +106,15 @@ std::vector<std::string> names_of(Draft& draft, const std::list<Draft>& drafts) 
   return names;
 }
 
+// Returns whether the container's port is published on all addresses with this protocol.
+bool is_public(const Node& ports, const std::string& target, bool is_udp) {
+  return std::ranges::any_of(ports.children, [&](const Node& port) {
+    const std::string& ip = port["host_ip"].text;
+    return port["target"].text == target && (port["protocol"].text == "udp") == is_udp &&
+           (ip.empty() || ip == "0.0.0.0" || ip == "::");
+  });
+}
+
 // Returns the container's ports that are published on all addresses.
 std::set<int> publish(Draft& draft, Ports& ports, std::vector<std::string>& labels) {
   Project& project = draft.project;
@@ -118,21 +127,29 @@ std::set<int> publish(Draft& draft, Ports& ports, std::vector<std::string>& labe
     ports.add(target);
     if (project.text(port, "protocol") == "sctp") project.warn(port, "only TCP and UDP are forwarded");
     if (!ip.empty() && !address) project.error(port, fmt::format("\"{}\" is not an IP address", ip));
-    if (!ip.empty() && !(address && address->is_unspecified())) {
+    // A port is forwarded for both TCP and UDP.
+    const bool is_udp = port["protocol"].text == "udp",
+               is_open = is_public(draft.service["ports"], port["target"].text, is_udp);
+    const bool is_other_open = is_public(draft.service["ports"], port["target"].text, !is_udp);
+    if (!is_open && is_other_open)
+      project.error(
+          port,
+          fmt::format("port {} cannot be private for one protocol and public for the other. Use two ports", target));
+    else if (!is_open)
       project.note(
           port,
           fmt::format(
               "port {} is bound to {}, so it stays private to the cluster. Reach it with nomad alloc port-forward",
               target, ip));
-      continue;
-    }
+    else if (is_udp && !is_other_open)
+      project.warn(port, fmt::format("port {} is published for TCP, too", target));
+    if (!ip.empty() && ip != "0.0.0.0" && ip != "::") continue;
     if (published.contains('-')) project.warn(port, "only the first port of the range on the host is used");
     const bool is_static = !published.empty() && published != "0";
     const int number =
         is_static ? port_number(project, port, published.substr(0, published.find('-'))).value_or(0) : target;
     const std::string label = fmt::format("{}_{}", is_static ? "public" : "public_to", number);
     open.insert(target);
-    // A port is forwarded for both TCP and UDP.
     if (std::ranges::count(labels, quote(label)) > 0) continue;
     labels.push_back(quote(label));
     Block& block = draft.group.only("network").add("port", label);
@@ -205,29 +222,21 @@ void infer_ports(Draft& draft, const std::list<Draft>& drafts, const std::vector
   bool is_called = draft.has_host_name;
   for (const Draft& other : drafts) {
     if (&other == &draft) continue;
-    const Node& link = other.service["depends_on"][names[0]];
-    is_called |= link && link["condition"].text != "service_completed_successfully";
     if (std::ranges::any_of(names, [&](const std::string& name) { return other.settings.contains(name); }))
       is_called |= add_called_ports(other.settings, hosts, ports);
   }
   draft.is_server = !ports.all.empty() || is_called;
   if (RE2::FullMatch(draft.image, repository, &image) && (image != "php" || draft.image.contains("fpm")))
     ports.add_usual(image);
-  draft.is_server =
-      !ports.all.empty() && (draft.is_server || !(draft.service["command"] || draft.service["entrypoint"]));
+  draft.is_server |= !ports.all.empty() && !draft.service["command"] && !draft.service["entrypoint"];
   if (!ports.inferred.empty())
     draft.project.note(draft.service,
                        fmt::format("{} seems to listen on port {}. List any other that is called in expose", names[0],
                                    fmt::join(ports.inferred, " and ")));
-  if (ports.all.empty() && is_called)
-    draft.project.warn(
-        draft.service,
-        fmt::format("{} has no known port, so other services cannot call it. If they do, add expose: [PORT]",
-                    names[0]));
 }
 
 // Returns the tags for the labels `ingress.host` and `ingress.port`, and puts that port first.
-std::vector<std::string> ingress_tags(Draft& draft, Ports& ports) {
+std::vector<std::string> ingress_tags(Draft& draft, const std::list<Draft>& drafts, Ports& ports) {
   static const RE2 host_name(R"((?i)[a-z0-9-]+(\.[a-z0-9-]+)+)");
   const Node &hosts = draft.service["labels"]["ingress.host"], &port = draft.service["labels"]["ingress.port"];
   std::vector<std::string> tags;
@@ -235,7 +244,23 @@ std::vector<std::string> ingress_tags(Draft& draft, Ports& ports) {
     if (!RE2::FullMatch(host, host_name))
       draft.project.error(hosts, fmt::format("\"{}\" is not a host name such as shop.example.com", host));
     tags.push_back(quote("ingress.host=" + host));
+    for (const Draft& other : drafts)
+      if (&other != &draft &&
+          std::ranges::count(core::base::split(other.service["labels"]["ingress.host"].text, ", "), host) > 0)
+        draft.project.warn(
+            hosts, fmt::format("{} also has the name {}, so the two share its visitors", other.service.key, host));
   }
+  if (!hosts.key.empty() && tags.empty())
+    draft.project.warn(hosts, "ingress.host is empty, so the service has no host name");
+  for (const Node& label : draft.service["labels"].children)
+    if (label.key.starts_with("ingress.") && &label != &hosts && &label != &port)
+      draft.project.error(label, fmt::format("the label {} is unknown. Use ingress.host or ingress.port", label.key));
+  const auto& mapped = draft.service["ports"].children;
+  const auto outer = std::ranges::find(mapped, port.text, [](const Node& one) { return one["published"].text; });
+  if (port && outer != mapped.end() &&
+      std::ranges::none_of(mapped, [&](const Node& one) { return one["target"].text == port.text; }))
+    draft.project.error(
+        port, fmt::format("ingress.port is a port of the container. Did you mean {}?", (*outer)["target"].text));
   if (port) ports.add(port_number(draft.project, port, port.text).value_or(0));
   draft.has_host_name = !tags.empty();
   return tags;
@@ -264,7 +289,7 @@ void translate_network(const Streams& io, Draft& draft, const std::list<Draft>& 
   Project& project = draft.project;
   const auto names = names_of(draft, drafts);
   Ports ports;
-  const auto tags = ingress_tags(draft, ports);
+  const auto tags = ingress_tags(draft, drafts, ports);
   std::vector<std::string> labels;
   const bool has_network = translate_mode(draft);
   const std::set<int> open = has_network ? publish(draft, ports, labels) : std::set<int>{};

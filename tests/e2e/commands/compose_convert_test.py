@@ -145,7 +145,7 @@ class ConvertTest(unittest.TestCase):
               b: {image: x, container_name: old_name}
               c: {image: x, healthcheck: {test: nc -z localhost 85}}
               d: {image: docker.io/library/postgres:16}
-              e: {image: x}
+              e: {image: x, restart: "no"}
               f: {image: x, build: f}
             """)
         self.assertEqual([self.ports(name)[1] for name in "bcdf"], [{81, 5672}, {82, 83, 84, 85}, {5432}, {86, 87}])
@@ -163,10 +163,10 @@ class ConvertTest(unittest.TestCase):
                 image: x
                 command: serve --db=$DB_PASSWORD --password hunter7
                 entrypoint: run $QUOTED_TOKEN
-                environment: {ONE: $PLAIN, API_KEY: hunter8, URL: "postgres://me:hunter9@db/"}
+                environment: {ONE: $PLAIN, API_KEY: hunter8, SK: sk_live_hunter00, URL: "postgres://me:hunter9@db/"}
                 env_file: more.env
                 labels: {note: "is $DB_PASSWORD"}
-                healthcheck: {test: "ping -p$DB_PASSWORD"}
+                healthcheck: {test: [CMD, ping, "-p$DB_PASSWORD", -a, hunter7, -phunter8, $PLAIN]}
                 volumes: ["./app.ini:/app.ini:ro"]
                 secrets: [key]
                 configs: [inline]
@@ -236,6 +236,9 @@ class ConvertTest(unittest.TestCase):
             "image: twice": "duplicate key", "env_file: no.env": "cannot read no.env",
             "environment: [A: b]": "must be a string", "tty: maybe": "true or false",
             "secrets: [s]": "not in the section", "user: [a": "well-formed YAML",
+            "ports: ['127.0.0.1:1:2', '1:2/udp']": "cannot be private for one protocol",
+            "labels: [ingress.hosts=a.b]": "is unknown",
+            "labels: [ingress.host=a.b, ingress.port=1]\nports: ['1:2']": "Did you mean 2",
             "labels: {ingress.host: 'a b\"'}": "is not a host name", "network_mode: service:b": "network_mode must be",
         }.items():
             with self.subTest(lines):
