@@ -134,8 +134,10 @@ if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
   if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_SYSTEM_PROCESSOR}" STREQUAL "GNU x86_64" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
     set(like_the_header -munroll-only-small-loops -mvzeroupper)
   endif()
+  # -O1 aligns only member functions, and mold 1.10 may fold one into an equal function at an odd address. A pointer to
+  # the member then reads as that of a virtual function.
   foreach(target IN LISTS targets)
-    target_compile_options(${target} PRIVATE -O1 ${like_the_header})
+    target_compile_options(${target} PRIVATE -O1 -falign-functions=2 ${like_the_header})
   endforeach()
 endif()
 # The Clang builds with the known bugs or with sanitizers are for the tests alone. What a simulated run hardly calls is not
