@@ -230,7 +230,8 @@ server {
         self.assertIn("No problems", self.follower.nomad("operator", "problems")[1])
 
     def test_the_last_crash_outlasts_collections(self):
-        script = f"cd {self.folder}; if mkdir 1 || mkdir 2; then echo panic in $NOMAD_ALLOC_ID; exit 2; fi; exec sleep 3600"
+        script = (f"cd {self.folder}; if mkdir 1 || (mkdir 2 && mkdir 2/$NOMAD_ALLOC_ID); then echo panic in $NOMAD_ALLOC_ID; "
+                  "exit 2; fi; exec sleep 3600")
         policy = 'reschedule {\n delay = "5s"\n delay_function = "constant"\n}\nupdate { max_parallel = 0 }'
         self.run_job(self.follower, "web", support.job("web", script, group=policy).replace("attempts = 3", "attempts = 0"))
 
@@ -238,7 +239,7 @@ server {
             failed = self.follower.allocs("web", "failed")
             running = self.follower.allocs("web", "running")
             return len(failed) == len(running) == 1 and failed[0]["NextAllocation"] == running[0]["ID"] and os.path.exists(
-                f"{self.folder}/2") and failed[0]
+                f"{self.folder}/2/{failed[0]['ID']}") and failed[0]
         crashed = wait_until(has_only_the_last_crash, "the first crash is collected")
         self.run_job(self.follower, "later")
         self.follower.running("later")
