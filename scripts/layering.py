@@ -130,7 +130,7 @@ ALLOWED |= {"simulator/rules/tasks": [*FOR_RULES, "core/client/services/check.hp
 # SILENCE sends its request through the API's front door, and unpacks task events.
 ALLOWED |= {"simulator/rules/silence": [*FOR_RULES, "core/api/api.hpp", "core/api/allocs/task_events.hpp"]}
 ALLOWED |= {"simulator": FOR_THE_SIMULATOR, "simulator/rules": FOR_RULES, "simulator/rules/api": ["core/crypto"],
-            "simulator/rules/jobs": ["core/describe", "core/model", "core/state", "core/world"],
+            "simulator/rules/jobs": ["core/describe", "core/keyring/items.hpp", "core/model", "core/state", "core/world"],
             # REST is the exception: it judges whether that code was called.
             "simulator/rules/rest": ["core/api/overview/waits.hpp", "core/describe", "core/model", "core/scheduler",
                                      "core/server", "core/state"]}

@@ -3,6 +3,7 @@
 
 #include "io-sim/world.hpp"
 #include "simulator/scenario/scenario.hpp"
+#include "simulator/worlds/cluster/topology.hpp"
 
 namespace simulator {
 

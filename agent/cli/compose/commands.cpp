@@ -49,9 +49,11 @@ std::optional<Release> converted(Call& call, Options& options, const fs::path& o
     auto job = read_job_text(call, file.text, directory / (file.name + ".nomad.hcl"), &submission);
     std::string error = job ? text(validated_alone(*job), "Error") : job.error();
     std::size_t bytes = 0;
-    for (const auto& [key, value] : file.secrets)
-      if (error.empty() && (bytes += key.size() + value.size()) > max_variable_bytes)
+    for (const auto& [key, value] : file.secrets) {
+      bytes += key.size() + value.size();
+      if (error.empty() && bytes > max_variable_bytes)
         error = fmt::format("with {}, its secrets and the files that seem to contain any have more than 60 KiB", key);
+    }
     if (!error.empty())
       project.error(project.root["services"][file.name],
                     fmt::format("the job {} is not valid: {}", file.name, trimmed(error)));

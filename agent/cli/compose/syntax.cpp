@@ -89,7 +89,8 @@ void to_pairs(Project& project, Node& node) {
       const std::size_t sign = text.find('=');
       item = scalar_at(item, sign == std::string::npos ? "" : text.substr(sign + 1), text.substr(0, sign));
       if (sign == std::string::npos) item.kind = Kind::null;
-    } else if (item && item.is_plain && (item.text = retyped(text)) != text) {
+    } else if (item && item.is_plain && retyped(text) != text) {
+      item.text = retyped(text);
       project.note(
           item,
           fmt::format("YAML changes how the value of {} is written, as in Compose. To keep it, use quotes", item.key));
