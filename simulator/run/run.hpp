@@ -58,7 +58,7 @@ struct Future {
   std::optional<std::chrono::seconds> until{};  // ends faults and workload, if that is before the scenario's `until`
 };
 
-/// From `from` on, delays and losses are drawn anew. Faults and workloads draw as before.
+/// Gives a run other random delays and losses after the time `from`. Its faults and workloads stay the same.
 struct OtherTiming {
   std::uint64_t number = 0;
   core::Duration from{};
