@@ -17,13 +17,11 @@ import re
 import subprocess
 import sys
 
+import command_pages
 import environment
+import key_tables
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "packaging"))
-
-import manual  # noqa: E402
-
 _TABLE = re.compile(r"(?<=<!-- table: )([\w-]+)( -->\n)(.*?)(?=<!-- end of table -->)", re.DOTALL)
 _NO_SUBJECT = "## Without a subject"
 
@@ -44,19 +42,16 @@ def library(old: str) -> str:
     return tables
 
 
-def help_sections(program: str, names: list[str]) -> str:
-    """Returns the help of the named commands and their subcommands as Markdown. The general options appear once."""
-    general, sections = "", ""
-    for name, own, shared in (one for words in names for one in manual.commands(program, words.split())):
-        sections += f"## {name}\n\n```text\n{own.strip()}\n```\n\n"
-        if shared:
-            sections += "It also takes the [general options](#general-options).\n\n"
-            general = "## General options\n\n```text\n" + shared.strip("\n") + "\n```\n\n"
-    return general + sections
-
-
 def output_of(*command: str) -> str:
     return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def table_of(name: str) -> str:
+    return output_of(os.environ["MANUAL_TABLES_BIN"], name)
+
+
+def command_names() -> list[str]:
+    return re.findall(r"\[`nomad ([^`]+)`\]", table_of("commands"))
 
 
 def generate(name: str, old: str = "") -> str:
@@ -65,14 +60,25 @@ def generate(name: str, old: str = "") -> str:
             return library(old)
         case "environment":
             return environment.tables(ROOT)
+        case "commands":
+            unsupported = table_of(name).splitlines()[-1]
+            return f"{command_pages.index(command_names())}\n{unsupported}"
         case "help":
-            return help_sections(os.environ["NOMAD_BIN"], re.findall(r"\[`nomad ([^`]+)`\]", generate("commands")))
+            (rehearse,) = command_pages.read(os.environ["NOMAD_SIM_BIN"], ["rehearse"])
+            commands = command_pages.read(os.environ["NOMAD_BIN"], command_names())
+            return command_pages.sections(commands, {"simulator-commands.md": rehearse})
         case "simulator-help":
-            return help_sections(os.environ["NOMAD_SIM_BIN"], [""])
+            return command_pages.sections(command_pages.read(os.environ["NOMAD_SIM_BIN"], [""]), {})
         case "scenarios":
-            return output_of(os.environ["NOMAD_SIM_BIN"], "schema", "--tables")
+            # The page says how to print the long list of coverage points.
+            tables, _ = output_of(os.environ["NOMAD_SIM_BIN"], "schema", "--tables").split("**coverage points**")
+            return key_tables.shortened(tables)
+        case "settings" | "driver-settings" | "driver-tasks":
+            return key_tables.shortened(table_of(name))
+        case "routes":
+            return key_tables.routes(table_of(name))
         case _:
-            return output_of(os.environ["MANUAL_TABLES_BIN"], name)
+            return table_of(name)
 
 
 def main() -> int:
