@@ -69,7 +69,7 @@ def main():
     parser = argparse.ArgumentParser(prog="scripts/elections", description=__doc__)
     parser.add_argument("--trials", type=int, default=1000, help="trials for each range (default: 1000)")
     parser.add_argument("--into", default=os.path.join(root, "docs", "internals"),
-                        help="output folder for elections.md and elections.svg")
+                        help="output folder for elections.svg")
     parser.add_argument("--program", default=os.path.join(root, "build", "release", "bin", "raft_elections"))
     arguments = parser.parse_args()
     out = subprocess.run([arguments.program, str(arguments.trials)], check=True, capture_output=True, text=True)
@@ -79,27 +79,8 @@ def main():
     os.makedirs(arguments.into, exist_ok=True)
     with open(os.path.join(arguments.into, "elections.svg"), "w", encoding="utf-8") as file:
         file.write(picture(rows))
-    text = INTRODUCTION.format(trials=arguments.trials) + table(rows) + "\n" + NOTES
-    with open(os.path.join(arguments.into, "elections.md"), "w", encoding="utf-8") as file:
-        file.write(text)
     print(table(rows))
 
-
-INTRODUCTION = """# Leader election times
-
-`scripts/elections` reproduces Figure 16 of the Raft paper (§9.3): milliseconds without a leader, with {trials:,} trials per row.
-As in the paper, there are five servers, a message round with disk writes takes about 15 ms, and two followers cannot win.
-The leader crashes silently at a random time between heartbeats.
-
-![elections](elections.svg)
-
-"""
-NOTES = """- Elections succeed even with fixed timeouts. Pre-vote avoids most split votes, network jitter separates simultaneous candidates,
-  and split votes are retried quickly.
-- An election takes about 30 ms here: the pre-vote, the candidate persisting its own vote, and the voters persisting theirs.
-  The paper's best timeouts, 12–24 ms, are therefore too short; 25–50 ms is better.
-- The last row models a killed process. Its connections close within 20 ms, so followers do not wait for a timeout.
-"""
 
 if __name__ == "__main__":
     try:
