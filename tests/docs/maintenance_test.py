@@ -1,4 +1,5 @@
-"""Types docs/operating/maintenance.md on machines with the single file. A task on the client must outlast every chore.
+"""Types docs/operating/maintenance.md, and the steps of docs/operating/upgrade.md, on machines with the single file.
+A task on the client must outlast every chore.
 
 A script replaces systemd here. tests/machine/managed_test.py has the real one.
 """
@@ -114,6 +115,15 @@ class Operator(examples_test.Reader):
         return "".join(machine.type("hostname; tail -n 25 ~/journal")[1] for machine in self.all_machines())
 
 
+def chores() -> list[page.File | page.Command]:
+    """Returns the page's steps, with those of an upgrade while the cluster still has three servers."""
+    steps = page.steps(PAGE)
+    upgrade = [step for step in page.steps(PAGE.with_name("upgrade.md")) if step.after == PAGE.name]
+    assert upgrade, f"upgrade.md has no steps for the machines of {PAGE.name}"
+    recovery = next(at for at, step in enumerate(steps) if step.text.startswith("nomad cluster recover"))
+    return steps[:recovery] + upgrade + steps[recovery:]
+
+
 def main() -> int:
     isolate_or_skip()
     machines.make_network()
@@ -126,7 +136,7 @@ def main() -> int:
                page.Command(0, "node-4", "wc -l </run/task.pid && kill -0 $(cat /run/task.pid)", ["1"])]
     try:
         operator = Operator(PAGE, folder)
-        for step in (*creation, *page.steps(PAGE), *outcome):
+        for step in (*creation, *chores(), *outcome):
             begun = time.monotonic()
             wrong = operator.do(step)
             print(f"{PAGE.name}:{step.line}: {step.text}  [{time.monotonic() - begun:.1f} s]", flush=True)

@@ -1,4 +1,5 @@
 """Types docs/operating/production.md on three machines. No request to the shop may fail while it is updated.
+The shop must then outlast the replacement of a machine.
 
 A script replaces systemd here. tests/machine/managed_test.py has the real one.
 """
@@ -37,6 +38,15 @@ END
 chmod +x build/release/bin/systemctl
 """
 TRAFFIC = "while sleep 0.2; do curl -sS -m 10 http://10.0.0.13/; done >~/answers 2>&1 &"
+
+
+def replacement() -> list[page.Command]:
+    """Returns the steps that replace node-3 as docs/operating/maintenance.md says, and then visit the shop there."""
+    return [page.Command(0, "node-1", "nomad cluster leave node-3", ["...", "Removed node-3 and revoked its key", "..."]),
+            page.Command(0, "node-1", "nomad cluster token create -server", []),
+            page.Command(0, "node-3", "nomad cluster join -server", []),
+            page.Command(0, "node-1", "nomad operator autopilot health", ["Healthy: true", "FailureTolerance: 1", "..."]),
+            page.Command(0, "node-1", "curl -s http://10.0.0.13/", ["shop v2, orders: 1"])]
 
 
 def run(machine: machines.Machine, command: str) -> str:
@@ -91,7 +101,7 @@ def main() -> int:
     folder = pathlib.Path(tempfile.mkdtemp(prefix="nomad-docs-"))
     try:
         operator = Operator(GUIDE, folder)
-        for step in page.steps(GUIDE):
+        for step in (*page.steps(GUIDE), *replacement()):
             begun = time.monotonic()
             wrong = operator.do(step)
             print(f"{GUIDE.name}:{step.line}: {step.text}  [{time.monotonic() - begun:.1f} s]", flush=True)
