@@ -19,7 +19,7 @@ _HEADING = re.compile(r"^#+ +(.*)$", re.MULTILINE)
 # Design notes that are not part of the repository.
 _NOT_OURS = re.compile(r"\b(?:DESIGN|STYLE)\.md")
 _REFERENCE = re.compile(r"(?<![\w-])reference/[\w-]+")
-MAX_README_LINKS = 8
+MAX_README_LINKS = 13  # the six sections, four pages for newcomers, and three with the methods of its figures
 
 
 def markdown_files() -> list[pathlib.Path]:
@@ -84,9 +84,9 @@ def wrong_readme() -> list[str]:
     measured = "".join((ROOT / page).read_text(encoding="utf-8") for page in pages)
     wrong = [f"the figure {figure} is not in {' or '.join(pages)}"
              for figure in _FIGURE.findall(readme.read_text(encoding="utf-8")) if figure not in measured]
-    first = linked_pages(readme)
+    first = set(linked_pages(readme))
     if len(first) > MAX_README_LINKS:
-        wrong.append(f"it has {len(first)} links; the limit is {MAX_README_LINKS}")
+        wrong.append(f"it links {len(first)} pages; the limit is {MAX_README_LINKS}")
     reached = {ROOT / "docs/README.md", *first, *(second for page in first for second in linked_pages(page))}
     return wrong + [f"{path.relative_to(ROOT)} is more than two clicks away; add it to its section's README.md"
                     for path in sorted((ROOT / "docs").rglob("*.md")) if path not in reached]
