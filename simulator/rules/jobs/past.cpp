@@ -36,11 +36,13 @@ bool lost_its_leader(const model::Allocation& alloc) {
 
 // Whether the change stops the allocation as drained. The drain may have ended while the plan was in flight. A state
 // that already has the stop comes from a snapshot, which may no longer show the drain. Only the reason then tells an
-// operator's drain from an agent that left.
+// operator's drain from an agent that left. Work that is lost with its node must run again, drained or not.
 bool stops_as_drained(const Change& change, const model::Allocation& alloc) {
   return change.was_right([&](const State& state) {
-    return state.index() >= alloc.modify_index ? is_migrating(alloc) && stop_reason(alloc) == model::StopReason::drained
-                                               : is_drained_for_good(state, alloc.id, WallTime{alloc.modify_time});
+    if (state.index() >= alloc.modify_index)
+      return is_migrating(alloc) && stop_reason(alloc) == model::StopReason::drained;
+    return alloc.client_status != model::ClientStatus::lost &&
+           is_drained_for_good(state, alloc.id, WallTime{alloc.modify_time});
   });
 }
 
