@@ -106,6 +106,20 @@ TEST(StatePlan, AnInPlaceUpdateKeepsWhatTheClientSaid) {
   EXPECT_EQ(store.summary("web").unknown, 1);
 }
 
+TEST(StatePlan, AnInPlaceUpdateKeepsAMarkThatPrecedesItFromLevel6On) {
+  for (const std::uint32_t level : {5U, 6U}) {
+    Store store;
+    store.state.raise_level({level, ""});
+    store.running_job("web", {"a1"});
+    const model::Allocation planned = *store.state.alloc("a1");
+    UpdateDesiredTransition stop{{}, {}, at(15)};
+    stop.transitions["a1"].migrate = true;
+    store.ok(stop);
+    store.ok(ApplyPlanResult{.placements = {planned}, .time = at(16)});
+    EXPECT_EQ(store.state.alloc("a1")->is_migrating(), level == 6);
+  }
+}
+
 TEST(StatePlan, LinksAReplacementToWhatItReplaces) {
   Store store;
   store.running_job("web", {"a1"});
