@@ -6,6 +6,21 @@
 #include "core/scheduler/progress.hpp"
 
 namespace core::scheduler {
+namespace {
+
+// The first task that fails makes the allocation fail. Others may end much later, such as a poststop task, and must not
+// move the time, because their reports cause no evaluation. If no task has failed, the last task's end counts.
+WallTime reported_failure_time(const model::Allocation& alloc) {
+  WallTime first_failure, last_end;
+  for (const auto& [name, task] : alloc.task_states) {
+    last_end = std::max(last_end, task.finished_at);
+    if (task.failed && task.finished_at.is_set() && (!first_failure.is_set() || task.finished_at < first_failure))
+      first_failure = task.finished_at;
+  }
+  return first_failure.is_set() ? first_failure : last_end;
+}
+
+}  // namespace
 
 bool is_to_keep_running(const model::Job& job, std::string_view group) {
   if (!job.is_service() && !job.is_system()) return false;
@@ -35,13 +50,12 @@ const model::ReschedulePolicy* reschedule_policy(const model::Allocation& alloc)
 }
 
 WallTime failure_time(const model::Allocation& alloc) {
-  WallTime last;
-  for (const auto& [name, task] : alloc.task_states) last = std::max(last, task.finished_at);
-  if (alloc.modify_time == 0) return last;
-  if (!last.is_set()) return WallTime{alloc.modify_time};
+  const WallTime reported = reported_failure_time(alloc);
+  if (alloc.modify_time == 0) return reported;
+  if (!reported.is_set()) return WallTime{alloc.modify_time};
   // That is the client's clock, and may be wrong by hours. By the servers' own it was after the allocation was made,
   // and before they heard of it.
-  return std::min(std::max(last, WallTime{alloc.create_time}), WallTime{alloc.modify_time});
+  return std::min(std::max(reported, WallTime{alloc.create_time}), WallTime{alloc.modify_time});
 }
 
 Duration next_delay(const model::Allocation& alloc) {

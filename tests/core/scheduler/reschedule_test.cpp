@@ -73,6 +73,19 @@ TEST(Reschedule, WaitsAsLongOnANodeWhoseClockIsWrong) {
   }
 }
 
+TEST(Reschedule, CountsFromTheFirstTaskThatFailed) {
+  const core::WallTime start{1'000'000'000};
+  model::Allocation alloc;
+  alloc.modify_time = (start + 1h).unix_ns;
+  alloc.task_states["cleanup"].finished_at = start + 60s;
+  alloc.task_states["server"].finished_at = start + 10s;
+  EXPECT_EQ(scheduler::failure_time(alloc), start + 60s);
+  alloc.task_states["server"].failed = true;
+  EXPECT_EQ(scheduler::failure_time(alloc), start + 10s);
+  alloc.task_states["cleanup"].failed = true;
+  EXPECT_EQ(scheduler::failure_time(alloc), start + 10s);
+}
+
 TEST(Reschedule, EndsWithTheAttempts) {
   World world;
   world.add_nodes(3);
