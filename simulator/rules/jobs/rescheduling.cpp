@@ -122,7 +122,7 @@ class Rescheduling final : public Promise {
     std::int64_t recent = 0;
     if (alloc.reschedule_tracker)
       for (const model::RescheduleEvent& event : alloc.reschedule_tracker->events)
-        recent += is_over(end_of(alloc), WallTime{event.reschedule_time}, policy.interval) ? 0 : 1;
+        recent += is_over(failure_of(alloc), WallTime{event.reschedule_time}, policy.interval) ? 0 : 1;
     return recent < policy.attempts && longest < policy.interval;
   }
 
