@@ -26,8 +26,10 @@ UpdateKind UpdateRule::kind_of(const model::Allocation& alloc, const model::Task
 }
 
 bool UpdateRule::can_stay(const model::Allocation& alloc, const model::TaskGroup& group) {
+  // It needs nothing of its node any more, and no change of that node causes an evaluation for it.
+  if (alloc.terminal()) return true;
   const SlotIndex slot = cluster_.find(alloc.node_id);
-  if (slot == no_slot || alloc.terminal()) {
+  if (slot == no_slot) {
     // An ineligible, draining or disconnected node may keep its existing allocations.
     const auto node = snapshot_.node(alloc.node_id);
     return node == nullptr || (meets_constraints(*node, group) && !breaks_new_distinctness(alloc, *node, group));
@@ -62,7 +64,7 @@ bool UpdateRule::meets_constraints(const model::Node& node, const model::TaskGro
 // Distinct knows only the nodes that take allocations. A draining or silent node loses its allocations anyway.
 bool UpdateRule::breaks_new_distinctness(const model::Allocation& alloc, const model::Node& node,
                                          const model::TaskGroup& group) const {
-  if (alloc.terminal() || node.status != model::NodeStatus::ready || node.drain_strategy) return false;
+  if (node.status != model::NodeStatus::ready || node.drain_strategy) return false;
   const auto breaks = [&](const model::Constraint& rule, bool is_of_job) {
     const auto& before = is_of_job ? alloc.job->constraints : alloc.job->find_group(group.name)->constraints;
     const auto is_same = [&](const model::Constraint& old) {

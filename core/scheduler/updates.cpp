@@ -1,9 +1,28 @@
 #include "core/scheduler/updates.hpp"
 
+#include <algorithm>
+
+#include "core/describe/compare.hpp"
 #include "core/scheduler/roster.hpp"
 #include "core/scheduler/update_rule.hpp"
 
 namespace core::scheduler {
+namespace {
+
+// Whether the job has changed where the group may run, which may correct the cause of a failure. The allocation must
+// fit the job in place, so both versions have the group and its tasks.
+bool selects_other_nodes(const model::Allocation& alloc, const model::Job& job, const model::TaskGroup& group) {
+  const model::Job& old = *alloc.job;
+  const model::TaskGroup& old_group = *old.find_group(group.name);
+  return old.datacenters != job.datacenters || old.node_pool != job.node_pool ||
+         !describe::equal(old.constraints, job.constraints) ||
+         !describe::equal(old_group.constraints, group.constraints) ||
+         std::ranges::any_of(group.tasks, [&](const model::Task& task) {
+           return !describe::equal(old_group.find_task(task.name)->constraints, task.constraints);
+         });
+}
+
+}  // namespace
 
 Updates::Updates(const model::Job& job, const model::TaskGroup& group, const Instances& instances, UpdateRule& rule)
     : job_(job), group_(group) {
@@ -17,8 +36,9 @@ Updates::Updates(const model::Job& job, const model::TaskGroup& group, const Ins
 void Updates::add(std::int32_t index, const Claim& holder, Reconciled& out) {
   model::DesiredUpdates& counts = out.updates[group_.name];
   const bool fits_in_place = in_place_.contains(index);
-  const bool needs_another = outdated_.contains(index) || (fits_in_place && holder.index != index) ||
-                             (replaces_failed_ && holder.standing == Standing::failed && is_older(*holder.alloc, job_));
+  const bool renews_failed = fits_in_place && holder.standing == Standing::failed &&
+                             (replaces_failed_ || selects_other_nodes(*holder.alloc, job_, group_));
+  const bool needs_another = outdated_.contains(index) || (fits_in_place && holder.index != index) || renews_failed;
   if (forbids_replacement(holder)) {
     // The allocation either reconnects, or repair replaces it once it is lost.
     if (needs_another || (fits_in_place && holder.standing == Standing::cut_off)) ++count_;

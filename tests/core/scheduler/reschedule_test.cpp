@@ -54,6 +54,30 @@ TEST(Reschedule, WaitsInAnEvaluationOfItsOwn) {
   EXPECT_EQ(scheduler::next_delay(*world.state.alloc(second->id)), core::Duration(60s));
 }
 
+TEST(Reschedule, AnUpdateInPlaceEndsTheWaitOnlyIfItSelectsOtherNodes) {
+  World world;
+  world.add_nodes(2);
+  model::ReschedulePolicy policy;
+  policy.unlimited = true;
+  policy.delay = 30s;
+  policy.delay_function = "constant";
+  model::Job job = rescheduling(policy);
+  world.run(job);
+  const auto first = world.live("web")[0];
+  world.report(first->id, ClientStatus::failed);
+  model::Node without_driver = make_node(first->node_id);
+  without_driver.drivers["raw_exec"].healthy = false;
+  world.add(without_driver);
+  ++job.priority;
+  world.run(job);
+  EXPECT_TRUE(world.live("web").empty());
+
+  job.constraints.push_back({.l_target = "${node.unique.id}", .r_target = first->node_id, .operand = "!="});
+  world.run(job);
+  ASSERT_EQ(world.live("web").size(), 1U);
+  EXPECT_EQ(world.live("web")[0]->previous_allocation, first->id);
+}
+
 // A task's finish time comes from the client's clock, which may be wrong.
 TEST(Reschedule, WaitsAsLongOnANodeWhoseClockIsWrong) {
   for (const core::Duration wrong_by : {core::Duration(1h), core::Duration(-1h)}) {
