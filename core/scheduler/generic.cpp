@@ -219,8 +219,12 @@ class Placer {
 
   /// It goes on until something takes its place, unless it is to leave a drained node and waiting for room cannot help.
   void leave_previous(const Missing& missing, bool has_candidates) {
-    // A group that starts its replacements first is never left without an instance.
-    if (missing.migrates && missing.group->count > 1 && is_blocked_by_own_job(*missing.group, *missing.takes_over))
+    // A group that starts its replacements first is never left without an instance. And if an earlier replacement is
+    // still there, the old allocation waits for that one.
+    const bool has_replacement =
+        missing.migrates && missing.previous != missing.takes_over && !missing.previous->terminal();
+    if (missing.migrates && !has_replacement && missing.group->count > 1 &&
+        is_blocked_by_own_job(*missing.group, *missing.takes_over))
       return pass_.stop({missing.takes_over, being_migrated});
     const bool is_lost = missing.stop_status == model::ClientStatus::lost;
     const bool migrates =
