@@ -96,7 +96,11 @@ class SystemGroupPass {
       if (is_excluded(slot)) continue;
       const bool as_canary = is_canarying() && canaries_ < part_.state.desired_canaries && previous != nullptr &&
                              rollout_.is_canary(*previous);
-      if (!place(slot, previous, as_canary)) continue;
+      if (!place(slot, previous, as_canary)) {
+        // A failed canary has cost one node already, so no other node gives up the old version in its place.
+        if (as_canary && !previous->server_terminal()) ++canaries_;
+        continue;
+      }
       ++updates_.place;
       // An earlier version's run is marked as replaced, although it has ended.
       if (job_.is_sysbatch() && previous != nullptr && !previous->server_terminal())
