@@ -298,7 +298,8 @@ Expected expected_topology(const Survey& survey, const Call& call) {
   json::array out;
   for (const json::value& node : survey.all("node")) {
     const std::string is_live =
-        "DesiredStatus == run and (ClientStatus == pending or ClientStatus == running) and NodeID == " +
+        "DesiredStatus == run and (ClientStatus == pending or ClientStatus == running or ClientStatus == unknown) "
+        "and NodeID == " +
         text_at(node, "ID");
     const json::array live = passing(survey.all("allocation"), is_live);
     json::object row = only(node, "ID Name Datacenter NodePool Status Drain SchedulingEligibility");
