@@ -69,7 +69,15 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"poststop-keeps-plugin", "job gen-storage: 1 allocation stopped"},
         Found{"predecessor-on-purged-node", "give up client-3"},
         Found{"last-instance-beside-canary", "drain client-4 within 3600s"},
-        Found{"registered-after-refusals", "job fleet: 8 of 8 running"}}) {
+        Found{"registered-after-refusals", "job fleet: 8 of 8 running"},
+        Found{"lost-on-drained-node", "stop, lost, migrating (alloc is lost since its node is down)"},
+        Found{"turn-ends-before-plan", "client-1 is down, with 2 allocations"},
+        Found{"poststop-outlasts-delay", "drain of client-1 is complete"},
+        Found{"driver-crash-after-failure", "the plugin external of client-1 crashes"},
+        Found{"lost-before-drain-deadline", "stop, lost, migrating (alloc is lost since its node is down)"},
+        Found{"update-during-migration", "gen-2.a[1] (7794f317) on client-4, version 0: run, running, healthy"},
+        Found{"failed-canary-loses-room", "version 1: run, failed, canary, healthy"},
+        Found{"topology-with-unknown", "GET /v1/nodes/topology"}}) {
     const auto input = commands::read_replay_input(tests::source_dir() + "/tests/simulator/found/" + name + ".replay");
     ASSERT_TRUE(input.has_value()) << input.error();
     char* told = nullptr;
