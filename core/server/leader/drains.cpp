@@ -75,7 +75,13 @@ void Drains::all_keys(VisitKey visit) {
 }
 
 void Drains::keys_of(const state::Touched& row, VisitKey visit) {
-  followed_jobs_of(row, visit);
+  // An open node may offer the room that a job's last instance waits for.
+  if (const auto node = row.table == state::Table::nodes ? state().node(row.key) : nullptr; node && node->ready())
+    followed_keys([&](std::string_view key) {
+      if (key.contains('\0')) visit(key);
+    });
+  else
+    followed_jobs_of(row, visit);
   constexpr std::string_view of_node = "node:";  // see core/state/watch.hpp
   std::string_view id = row.key;
   if (row.table == state::Table::allocs && id.starts_with(of_node))
