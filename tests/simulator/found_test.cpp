@@ -78,7 +78,8 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"update-during-migration", "gen-2.a[1] (7794f317) on client-4, version 0: run, running, healthy"},
         Found{"failed-canary-loses-room", "version 1: run, failed, canary, healthy"},
         Found{"topology-with-unknown", "GET /v1/nodes/topology"},
-        Found{"empty-node-returns-during-drain", "client-1 is back"}}) {
+        Found{"empty-node-returns-during-drain", "client-1 is back"},
+        Found{"failed-on-ineligible-node", "make client-1 ineligible"}}) {
     const auto input = commands::read_replay_input(tests::source_dir() + "/tests/simulator/found/" + name + ".replay");
     ASSERT_TRUE(input.has_value()) << input.error();
     char* told = nullptr;

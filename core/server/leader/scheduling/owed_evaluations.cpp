@@ -72,6 +72,13 @@ bool lacks_group(const model::Job& job, const JobAllocs& on_node, const model::N
   });
 }
 
+// An allocation that ends on a closed node may then hold up the deployment.
+bool is_deploying_to_nodes(const state::State& state, const model::Job* job) {
+  const auto deployment =
+      job != nullptr && job->is_system() ? state.latest_deployment(job->namespace_, job->id) : nullptr;
+  return deployment != nullptr && deployment->active();
+}
+
 /// Returns a node that has changed after `seen` in a way that matters to a system or sysbatch job, or null.
 state::Ref<model::Node> unseen_node(const state::State& state, const model::Job& job, const JobAllocs& allocs,
                                     std::uint64_t seen) {
@@ -112,7 +119,8 @@ void OwedEvaluations::keys_of(const state::Touched& row, VisitKey visit) {
     jobs_with_orphans(state(), std::string_view(row.key).substr(of_node.size()), visit);
   } else if (row.table == state::Table::allocs) {
     visit_touched_jobs(state(), row, [&](std::string_view key) {
-      if (has_stand_ins(state(), state().row<state::Jobs>(key).get())) visit(key);
+      const auto job = state().row<state::Jobs>(key);
+      if (has_stand_ins(state(), job.get()) || is_deploying_to_nodes(state(), job.get())) visit(key);
     });
   } else if (row.table == state::Table::evals && !state().shortlists().per_node_jobs().empty()) {
     visit_touched_jobs(state(), row, [&](std::string_view key) {
