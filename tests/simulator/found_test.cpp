@@ -79,7 +79,11 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"failed-canary-loses-room", "version 1: run, failed, canary, healthy"},
         Found{"topology-with-unknown", "GET /v1/nodes/topology"},
         Found{"empty-node-returns-during-drain", "client-1 is back"},
-        Found{"failed-on-ineligible-node", "make client-1 ineligible"}}) {
+        Found{"failed-on-ineligible-node", "make client-1 ineligible"},
+        Found{"update-behind-failed-instances",
+              "deployment of gen-1, version 2: Deployment is running; a: 3 of 7 healthy"},
+        Found{"update-behind-failed-instance-without-room",
+              "deployment of gen-2, version 1: Deployment is running; a: 1 of 6 healthy"}}) {
     const auto input = commands::read_replay_input(tests::source_dir() + "/tests/simulator/found/" + name + ".replay");
     ASSERT_TRUE(input.has_value()) << input.error();
     char* told = nullptr;

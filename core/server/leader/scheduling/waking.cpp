@@ -20,9 +20,16 @@ bool has_versions(const model::Job* job) { return job != nullptr && job->is_serv
 bool has_missed_own_change(const state::State& state, const model::Evaluation& eval) {
   if (!has_versions(state.job(eval.namespace_, eval.job_id).get())) return false;
   const auto deployment = state.latest_deployment(eval.namespace_, eval.job_id);
-  return (deployment != nullptr && deployment->modify_index > eval.snapshot_index) ||
-         std::ranges::any_of(allocs_of(state, state::job_key(eval.namespace_, eval.job_id)),
-                             [&](const model::Allocation* alloc) { return alloc->modify_index > eval.snapshot_index; });
+  if (deployment != nullptr && deployment->modify_index > eval.snapshot_index) return true;
+  // An update stops waiting for a delayed instance without room once the job has a blocked evaluation
+  // (scheduler::Absences). The run that created this one could not see it.
+  const bool is_new_to_update =
+      deployment != nullptr && deployment->active() && eval.create_index > eval.snapshot_index;
+  return std::ranges::any_of(
+      allocs_of(state, state::job_key(eval.namespace_, eval.job_id)), [&](const model::Allocation* alloc) {
+        return alloc->modify_index > eval.snapshot_index ||
+               (is_new_to_update && !alloc->server_terminal() && !alloc->followup_eval_id.empty());
+      });
 }
 
 }  // namespace
