@@ -93,7 +93,11 @@ Outcome job_versions(Call& call) {
   const std::string key = state::job_key(call.namespace_(), call.id);
   const auto gate = call.state().row<state::JobGates>(key);
   if (std::ranges::any_of(versions, is_unmet)) index = std::max(index, call.state().table_index(Table::job_gates));
-  return read(call, index, {watch::job_versions(call.namespace_(), call.id), watch::row<state::JobGates>(key)}, [&] {
+  // The current version is shown with the job's status.
+  if (const auto job = call.state().job(call.namespace_(), call.id)) index = std::max(index, job->modify_index);
+  std::vector watched{watch::job_versions(call.namespace_(), call.id), watch::job(call.namespace_(), call.id),
+                      watch::row<state::JobGates>(key)};
+  return read(call, index, std::move(watched), [&] {
     if (versions.empty()) return failure(404, "job versions not found");
     json::value diffs = nullptr;
     if (call.query.flag("diffs")) {
