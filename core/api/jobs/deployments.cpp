@@ -136,10 +136,12 @@ Outcome deployment_read(Call& call) {
 
 Outcome deployment_allocations(Call& call) {
   const AllocHealth health(call);
-  const std::uint64_t index = health.index(call.state().table_index(Table::allocs));
-  return read(call, index, health.watched({everything(Table::allocs)}), [&] {
+  const auto deployment = call.state().deployment(call.id);
+  std::uint64_t index = health.index(call.state().table_index(Table::allocs));
+  // The list becomes empty when the deployment is collected, although its allocations may stay.
+  if (deployment == nullptr) index = std::max(index, call.state().table_index(Table::deployments));
+  return read(call, index, health.watched({everything(Table::allocs), watch::deployment(call.id)}), [&] {
     JsonList out(call);
-    const auto deployment = call.state().deployment(call.id);
     if (deployment == nullptr) return out.answer();
     call.state().allocs_of_job(deployment->namespace_, deployment->job_id, [&](const auto& alloc) {
       return alloc->deployment_id != call.id || out.add({&health.stub(), alloc.get()});
