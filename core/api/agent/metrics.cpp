@@ -16,6 +16,7 @@
 #include "core/describe/text.hpp"
 #include "core/model/serving.hpp"
 #include "core/state/runs.hpp"
+#include "core/state/shortlists.hpp"
 #include "core/telemetry/naming.hpp"
 #include "core/telemetry/prometheus.hpp"
 
@@ -46,15 +47,15 @@ void add_info_gauges(const View& view, std::vector<Metric>& out) {
 // Counts the allocations that would serve if their nodes were reachable. Keys: pair_key(job_key, group).
 std::map<std::string, std::uint64_t> unreachable_by_group(const state::State& state) {
   std::map<std::string, std::uint64_t> out;
-  state.nodes("", [&](const state::Ref<model::Node>& node) {
-    if (model::is_reachable(node.get())) return true;
-    state.live_allocs_of_node(node->id, [&](const state::Ref<model::Allocation>& alloc) {
+  // A purged node has no row, but has allocations until they are marked as lost.
+  for (auto node = state.shortlists().node_uses().begin(); !node.at_end(); ++node) {
+    if (model::is_reachable(state.node(node->key).get())) continue;
+    state.live_allocs_of_node(node->key, [&](const state::Ref<model::Allocation>& alloc) {
       if (model::serving_if_reachable(*alloc) == model::Serving::serving)
         ++out[state::pair_key(state::job_key(alloc->namespace_, alloc->job_id), alloc->task_group)];
       return true;
     });
-    return true;
-  });
+  }
   return out;
 }
 
