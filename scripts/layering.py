@@ -77,8 +77,10 @@ SIMULATOR = {
     "rules/rest": "rules/judging.hpp",
     "rules/visitors": "rules worlds/cluster",
     "rules/silence": "rules rules/api/values.hpp rules/jobs rules/tasks rules/visitors worlds/cluster",
+    "rules/readers": "rules rules/api/filter.hpp rules/api/values.hpp rules/jobs scenario worlds/cluster "
+                     "worlds/leader/leader_view.hpp",
     "rules/watch": "rules rules/cluster rules/coverage rules/gossip rules/jobs rules/raft rules/rest rules/silence "
-                   "rules/tasks scenario worlds/cluster",
+                   "rules/readers rules/tasks scenario worlds/cluster",
     "report/page": "",
     "report": "report/page rules scenario worlds/cluster",
     "drive/generated": "",
@@ -88,7 +90,7 @@ SIMULATOR = {
     "drive/faults": "drive/expect drive/managed report/story.hpp rules rules/raft scenario worlds/cluster",
     "drive/visitors": "rules rules/coverage rules/visitors scenario worlds/cluster",
     "drive/workload": "drive/api drive/faults drive/generated drive/managed report/story.hpp rules rules/api rules/coverage "
-                      "rules/watch rules/raft/trust.hpp scenario worlds/cluster",
+                      "rules/watch rules/raft/trust.hpp rules/readers/readers.hpp scenario worlds/cluster",
     "property": "rules/gossip rules/raft/safety rules/raft/steps",
     "property/examples": "property",
     "worlds": "rules/violation.hpp",
@@ -129,6 +131,7 @@ ALLOWED |= {"simulator/tools/serve": [*FOR_THE_SIMULATOR, "io-real/net/http"],
 ALLOWED |= {"simulator/rules/tasks": [*FOR_RULES, "core/client/services/check.hpp"]}
 # SILENCE sends its request through the API's front door, and unpacks task events.
 ALLOWED |= {"simulator/rules/silence": [*FOR_RULES, "core/api/api.hpp", "core/api/allocs/task_events.hpp"]}
+ALLOWED |= {"simulator/rules/readers": [*FOR_RULES, "core/api/api.hpp"]}
 ALLOWED |= {"simulator": FOR_THE_SIMULATOR, "simulator/rules": FOR_RULES, "simulator/rules/api": ["core/crypto"],
             "simulator/rules/jobs": ["core/describe", "core/keyring/items.hpp", "core/model", "core/state", "core/world"],
             # REST is the exception: it judges whether that code was called.

@@ -56,7 +56,7 @@ target_link_libraries(simulator_serve PUBLIC io_real_http simulator_debug PRIVAT
 
 simulator_library(simulator worlds worlds/api worlds/cluster worlds/gossip worlds/raft
   drive/expect drive/faults drive/managed drive/visitors drive/workload
-  rules rules/cluster rules/coverage rules/gossip rules/raft rules/silence rules/tasks rules/visitors rules/watch
+  rules rules/cluster rules/coverage rules/gossip rules/raft rules/readers rules/silence rules/tasks rules/visitors rules/watch
   report run search tools/commands tools/records)
 file(GLOB released_headers CONFIGURE_DEPENDS package/released/*.hpp)
 target_sources(simulator PRIVATE mutants/bench.cpp options.cpp ${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp

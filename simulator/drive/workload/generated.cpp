@@ -4,6 +4,7 @@
 
 #include "io-sim/plugins/plugin_host.hpp"
 #include "simulator/drive/workload/diagnosis_queries.hpp"
+#include "simulator/drive/workload/readers.hpp"
 
 namespace simulator {
 
@@ -36,6 +37,8 @@ void GeneratedSteps::begin() {
   TrueTime at = TrueTime{} + plan.from;
   if (mix_.has("health")) cluster_.world().at(at, [this] { look_up_services(0); });
   if (mix_.has("broken_jobs")) cluster_.world().at(at, [this] { keep_asking_for_diagnosis(cluster_, region_); });
+  if (mix_.has("readers") && region_ == 0)
+    follow_events(cluster_, at, TrueTime{} + scenario_.until, choices_.stream("readers"));
   for (std::uint32_t number = first; number < first + steps && at <= TrueTime{} + scenario_.until; ++number) {
     cluster_.world().at(at, [this, entry, number] { take_step({entry, number}); });
     // Some steps immediately follow the previous step, while the cluster is still handling it.
@@ -185,6 +188,13 @@ void GeneratedSteps::carry_out(const generated::Relabel& relabel) {
 }
 
 void GeneratedSteps::carry_out(generated::NewLeader) {
+  if (!mix_.has("readers")) return restart_leader();
+  during_forwarded_write(cluster_, region_, [this] {
+    if (!is_over_) restart_leader();
+  });
+}
+
+void GeneratedSteps::restart_leader() {
   const auto leader = cluster_.leader(region_);
   if (!leader || cluster_.has_left(*leader)) return;
   faults_.begin();

@@ -47,6 +47,7 @@ class GeneratedSteps {
   void carry_out(const generated::RestartAgent& restart);
   std::string target_of(const generated::Request& request) const;
   void look_up_services(std::size_t round);
+  void restart_leader();
   void bring_back(NodeId node);
 
   Cluster& cluster_;

@@ -28,6 +28,7 @@
 #include "simulator/rules/raft/state_hash.hpp"
 #include "simulator/rules/raft/steady.hpp"
 #include "simulator/rules/raft/trust.hpp"
+#include "simulator/rules/readers/readers.hpp"
 #include "simulator/rules/silence/silence.hpp"
 #include "simulator/rules/tasks/closed_ports.hpp"
 #include "simulator/rules/tasks/cut_off.hpp"
@@ -275,6 +276,12 @@ constexpr RuleRow cluster_rows[] = {
     {"WATCH", "A blocking query returns when its result changes or its wait is over."},
     {"STREAM", "An event stream has no gap and no repeat."},
     {"ACCESS", "A caller sees and does exactly what its token allows at that moment."},
+    {"READS", "Lists, summaries, metrics and plans agree with the stored rows.", Scope::region,
+     [](RuleSetup& setup) { return readers::make_samples(*setup.scenario, *setup.committed); }},
+    {"STREAM", "A restore closes it.", Scope::region,
+     [](RuleSetup& setup) { return readers::make_streams(*setup.cluster, *setup.scenario, *setup.committed); }},
+    {"WRITES", "A forwarded write is committed at most once.", Scope::region,
+     [](RuleSetup& setup) { return readers::make_single_writes(*setup.scenario); }},
     {"COMMAND", "Operator commands succeed on a healthy cluster."},
     {"EXPECT", "The scenario's `expect` entries hold."},
     {"CHECK", "No internal assertion fails, and no agent logs an internal error."},

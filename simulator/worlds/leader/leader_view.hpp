@@ -5,7 +5,7 @@
 
 namespace simulator::quick {
 
-class LeaderView final : public core::api::View {
+class LeaderView : public core::api::View {
  public:
   explicit LeaderView(const core::state::State& state) : state_(state) {}
 
