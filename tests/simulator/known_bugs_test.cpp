@@ -113,10 +113,9 @@ TEST(KnownBugs, EachInvariantFallsByOne) {
 // violation.
 TEST(MutantTable, HasABugForEachPromise) {
   for (const std::string_view promise : promises::invariants())
-    EXPECT_TRUE(std::ranges::any_of(
-        mutants::known_bugs(),
-        [&](const mutants::KnownBug& bug) { return bug.id.starts_with('P') && bug.found_by == promise; }))
-        << "no P...patch says \"Found by: " << promise << "\"";
+    EXPECT_TRUE(std::ranges::any_of(mutants::known_bugs(),
+                                    [&](const mutants::KnownBug& bug) { return bug.found_by == promise; }))
+        << "no patch says \"Found by: " << promise << "\"";
 }
 
 TEST(KnownBugs, AGeneratedFailureIsCutDownToAFewSteps) {

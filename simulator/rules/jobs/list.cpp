@@ -96,6 +96,13 @@ constexpr checkers::RuleRow job_rows[] = {
              "A task gets as many devices as it asks for. They are healthy, meet its constraints, and belong to no "
              "other task."),
     job_rule("DERIVED", make_derived, "Indexes, totals, packed rows and snapshots equal what the rows give again."),
+    job_rule("ROWS", make_row_laws,
+             "A write stamps its rows, wakes their queries, and changes no field that is not its own."),
+    job_rule("PAST", make_true_history, "The history has exactly the changes that happened, within its limits."),
+    job_rule("RECORDS", make_records, "Old versions, events, totals and attempts are true, and never rewritten."),
+    job_rule("ASKED", make_as_asked, "A stored job, scale, dispatch or drain is what was requested."),
+    job_rule("TIMERS", make_timers,
+             "Progress deadlines, launches and delayed evaluations are neither early nor missed."),
     job_rule("HOSTNAME", make_host_names,
              "A host name stays with its namespace, and its route follows that namespace's serving instances."),
     job_rule("KEPT", make_kept, "What an operator has set stays set until an operator changes it."),

@@ -10,6 +10,7 @@
 #include "simulator/rules/jobs/fit.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/room.hpp"
+#include "simulator/rules/jobs/row_changes.hpp"
 #include "simulator/rules/jobs/spread_moves.hpp"
 
 namespace simulator::promises {
@@ -162,6 +163,9 @@ void Promises::applied(WallTime now, const state::Command& command, const state:
   change.hosts = &hosts_;
   for (const state::Touched& row : result.touched) note_edits(change, row);
   ask_all(Hook::changed, [&](Rule& rule) { return rule.changed(change); });
+  if (const Judging judging("ROWS"); !broken_ && (only_.empty() || only_ == "ROWS"))
+    if (Wrong wrong = judge_watch_keys(change, result.touched))
+      broken_ = checkers::Violation{"ROWS", {}, std::move(*wrong)};
   past_.take(change);
   // The state before a node joins matters only for decisions about jobs. A large cluster starts with thousands of
   // these.

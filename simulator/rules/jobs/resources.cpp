@@ -39,10 +39,12 @@ class Resources final : public Promise {
     const model::Resources& asked = *task.resources;
     const auto has_right_limit = [&](const State& state) {
       const auto pool = state.node_pool(alloc.job->node_pool);
-      const bool oversubscribes = state.scheduler_config().memory_oversubscription_enabled;
-      return (pool != nullptr && pool->scheduler_configuration) ||
-             got.memory.memory_max_mb ==
-                 (oversubscribes ? asked.memory_max_mb + (asked.memory_max_mb > 0 ? asked.secrets_mb : 0) : 0);
+      const auto of_pool = pool && pool->scheduler_configuration
+                               ? pool->scheduler_configuration->memory_oversubscription_enabled
+                               : std::nullopt;
+      const bool oversubscribes = of_pool.value_or(state.scheduler_config().memory_oversubscription_enabled);
+      return got.memory.memory_max_mb ==
+             (oversubscribes ? asked.memory_max_mb + (asked.memory_max_mb > 0 ? asked.secrets_mb : 0) : 0);
     };
     if (judged(got.memory.memory_mb != asked.memory_mb + asked.secrets_mb || !change.was_right(has_right_limit)))
       return "a different amount of memory than requested";

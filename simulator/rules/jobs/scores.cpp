@@ -74,7 +74,9 @@ class Choice {
 
   std::optional<double> fullness(const model::Node& node) const {
     const auto pool = outlook_.state.node_pool(alloc_.job->node_pool);
-    if (pool != nullptr && pool->scheduler_configuration) return std::nullopt;
+    std::string algorithm =
+        pool && pool->scheduler_configuration ? pool->scheduler_configuration->scheduler_algorithm : "";
+    if (algorithm.empty()) algorithm = outlook_.state.scheduler_config().scheduler_algorithm;
     Amount used = needs_of(group_, node);
     for (const Alloc& other : outlook_.of_node(node.id)) used += needs_of(spec_of(*other), node);
     const Amount all = promises::capacity_of(node);
@@ -82,7 +84,7 @@ class Choice {
       return std::pow(10, 1 - static_cast<double>(part) / static_cast<double>(whole));
     };
     const double packed = (20 - emptiness(used.cpu_mhz, all.cpu_mhz) - emptiness(used.memory_mb, all.memory_mb)) / 18;
-    return outlook_.state.scheduler_config().scheduler_algorithm == "spread" ? 1 - packed : packed;
+    return algorithm == "spread" ? 1 - packed : packed;
   }
 
   double count() const { return std::max(1, group_.count.value_or(1)); }
