@@ -20,7 +20,7 @@ cluster:
   machine: {cpu_mhz: 4000, cores: 4, memory_mb: 1000, disk_mb: 10000, files: {/var/lib/nomad/common_plugins/secrets/sim: 1.0.0}}
   config: {num_schedulers: 2}
 network: {latency: 200us..5ms}
-workload: {jobs: 1..3, steps: 6..20, from: 25s, pause: 1s..16s, drivers: [raw_exec, raw_exec, exec, docker], with: [corrections, readers]}
+workload: {jobs: 1..3, steps: 6..20, from: 25s, pause: 1s..16s, drivers: [raw_exec, raw_exec, exec, docker], with: [corrections, readers, chores]}
 swarm:
   draw:
     hosts.compute: [100us..5ms, 5ms..400ms]

@@ -28,6 +28,9 @@ inline Step put(std::string text, std::string target, const boost::json::object&
   return {std::move(text), Requests{{"PUT", std::move(target), boost::json::serialize(body)}}};
 }
 
+/// Returns the body that registers the job with its source, in one of the less common forms (chores.cpp).
+boost::json::object submission_of(boost::json::object job);
+
 /// Registers the job. The servers overwrite its region with their own, so a copy in its metadata lets REGION compare
 /// them.
 inline Step submit(const Scene& scene, std::string text, boost::json::object job) {
@@ -37,6 +40,7 @@ inline Step submit(const Scene& scene, std::string text, boost::json::object job
     if (!job.contains("Meta")) job["Meta"].emplace_object();
     job.at("Meta").as_object()["sim_region"] = scene.mix.region;
   }
+  if (scene.mix.has("chores")) return put(std::move(text), "/v1/jobs", submission_of(std::move(job)));
   return put(std::move(text), "/v1/jobs", {{"Job", std::move(job)}});
 }
 

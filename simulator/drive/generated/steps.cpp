@@ -11,6 +11,7 @@
 #include "core/model/running.hpp"
 #include "core/state/holds.hpp"
 #include "simulator/drive/generated/broken_jobs.hpp"
+#include "simulator/drive/generated/chores.hpp"
 #include "simulator/drive/generated/crowding.hpp"
 #include "simulator/drive/generated/devices.hpp"
 #include "simulator/drive/generated/gates.hpp"
@@ -409,6 +410,7 @@ Step draw_step(Dice& dice, const Mix& mix, const core::state::State& state, Desk
   if (Drawn step = mix.has("waiting") ? keep_waiting(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("moves") ? move_cluster(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("corrections") ? correct(scene) : std::nullopt) return std::move(*step);
+  if (Drawn step = mix.has("chores") ? do_chore(scene) : std::nullopt) return std::move(*step);
   const auto is_allowed = [&](const StepKind& kind) {
     return kind.name == "change" || (mix.has(kind.feature) && std::ranges::count(mix.without, kind.name) == 0);
   };

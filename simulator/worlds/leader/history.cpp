@@ -6,10 +6,11 @@ namespace {
 Outcome play_jobs(io_sim::Choices& choices, std::size_t max_steps, Detail detail) {
   generated::Mix mix;
   if (choices.stream("focus", "dense").below(4) == 3) mix.with.emplace_back("dense");
-  // Lines need more steps to form than a default history has.
-  if (max_steps > jobs_world.default_steps && choices.stream("focus", "gates").below(3) == 2)
+  // Lines seldom form within the steps of a default history.
+  const std::uint64_t one_in = max_steps > jobs_world.default_steps ? 3 : 12;
+  if (choices.stream("focus", "gates").below(one_in) == one_in - 1)
     mix.with.emplace_back("gates");
-  else if (max_steps > jobs_world.default_steps && choices.stream("focus", "waiting").below(3) == 2)
+  else if (choices.stream("focus", "waiting").below(one_in) == one_in - 1)
     mix.with.emplace_back("waiting");
   if (choices.stream("focus", "stalls").below(10) == 9) mix.with.emplace_back("stalls");
   quick::Played played = quick::play(choices, max_steps, mix, detail);
