@@ -17,7 +17,8 @@ class TimeShares {
     double expected_seconds = 0;
   };
 
-  void add(double weight) { shares_.push_back({weight}); }
+  /// `cost` estimates the seconds of one run. It decides how long a subject waits for its first turn.
+  void add(double weight, double cost = 0.05) { shares_.push_back({.weight = weight, .cost = cost}); }
 
   /// Hands out new rounds of the subject that is furthest behind, for about `seconds` at most.
   Batch next(double seconds) {

@@ -45,6 +45,18 @@ TEST(TimeShares, FavourWhatIsStillNewAndStarveNothing) {
   EXPECT_NEAR(static_cast<double>(rounds[1]), 1000, 50);
 }
 
+TEST(TimeShares, LetACostlySubjectWaitForItsFirstTurn) {
+  search::TimeShares shares;
+  shares.add(1, 5);
+  shares.add(1, 0.1);
+  double spent = 0;
+  for (auto batch = shares.next(0.5); batch.subject == 1; batch = shares.next(0.5)) {
+    spent += batch.expected_seconds;
+    shares.finish(batch, batch.expected_seconds, true);
+  }
+  EXPECT_NEAR(spent, 5, 0.5);
+}
+
 // Plays each allocation that its client was left alone with again, on the model.
 struct ModelBeside : Visitor {
   void enter(const Inside& inside) override { jobs = &inside.watch.jobs(); }

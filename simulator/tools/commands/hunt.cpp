@@ -59,6 +59,17 @@ double weight_of(const search::Subject& subject) {
   return subject.world != nullptr ? 5 : is_generated ? 1 : 0.15;
 }
 
+// Only roughly right, but it keeps the first runs of large scenarios from using up a short hunt.
+double seconds_of_a_run(const search::Subject& subject) {
+  if (subject.world != nullptr) return 0.01;
+  const ClusterPlan& cluster = subject.scenario.cluster;
+  const auto size = static_cast<double>(10 * cluster.most_servers() + cluster.most_clients());
+  return 0.02 + 1e-5 * size * std::chrono::duration<double>(subject.scenario.until).count();
+}
+
+// Scenarios that include the same parts would draw the same jobs and steps from one seed.
+constexpr std::uint64_t seeds_between_subjects = 10'000'000;
+
 class Hunter {
  public:
   Hunter(const RunSettings& settings, const std::vector<search::Subject>& subjects, std::size_t per_cause)
@@ -67,14 +78,16 @@ class Hunter {
         per_cause_(per_cause),
         progress_(stderr, std::nullopt, settings.time) {
     for (const search::Subject& subject : subjects) {
-      shares_.add(weight_of(subject));
+      shares_.add(weight_of(subject), seconds_of_a_run(subject));
       total_.tallies.push_back({.scenario = subject.scenario.name});
     }
   }
 
   int run(bool needs_all_rules) {
-    std::vector<std::jthread> threads(settings_.cluster ? settings_.cluster->parallel : settings_.jobs);
+    // This thread works too, because the minimiser can fork only in a process without others.
+    std::vector<std::jthread> threads((settings_.cluster ? settings_.cluster->parallel : settings_.jobs) - 1);
     for (std::jthread& thread : threads) thread = std::jthread([this] { work(); });
+    work();
     threads.clear();
     progress_.clear();
     if (!total_.error.empty()) return refuse("hunt", total_.error);
@@ -143,7 +156,8 @@ class Hunter {
   }
 
   search::Hunted play(const search::TimeShares::Batch& batch, core::Duration time) const {
-    const search::HuntOptions options{.first_seed = settings_.seed[0] + batch.first_round,
+    const std::uint64_t first_seed = settings_.seed[0] + batch.subject * seeds_between_subjects + batch.first_round;
+    const search::HuntOptions options{.first_seed = first_seed,
                                       .seeds = batch.rounds,
                                       .time = time,
                                       .guided = false,
