@@ -4,9 +4,11 @@
 #include <array>
 #include <iterator>
 #include <optional>
+#include <set>
 
 #include <fmt/format.h>
 #include <boost/json/array.hpp>
+#include <boost/json/serialize.hpp>
 
 #include "agent/config/idle_settings.hpp"
 #include "agent/config/load.hpp"
@@ -262,13 +264,18 @@ AgentConfig base_config() {
 
 // The agent's own rules.
 void check(const json::object& said, Place place, Reading& reading) {
+  // Scenarios share included files, and each run reads the values of its swarm again.
+  thread_local std::set<std::string> valid;
+  std::string text = json::serialize(said);
+  if (valid.contains(text)) return;
   const auto applied = agent::config::apply(base_config(), said);
   if (!applied)
     return reading.fail(place, fmt::format("an invalid setting ({})", applied.error()), "a valid agent setting");
   const auto problems = agent::config::validate(*applied);
   if (!problems.ok())
-    reading.fail(place, fmt::format("a setting that the agent rejects ({})", problems.errors.front()),
-                 "a valid agent setting");
+    return reading.fail(place, fmt::format("a setting that the agent rejects ({})", problems.errors.front()),
+                        "a valid agent setting");
+  valid.insert(std::move(text));
 }
 
 json::object schema_of(const Type& type, const std::string& path);
