@@ -126,7 +126,7 @@ ALLOWED |= {"io-real/dns": [*ALLOWED["io-real"], "core/client/dns/standby.hpp"],
             "io-sim/host": [*ALLOWED["io-sim"], "core/client/dns/standby.hpp"]}
 # `nomad-sim serve` uses the daemon's HTTP server and web UI.
 ALLOWED |= {"simulator/tools/serve": [*FOR_THE_SIMULATOR, "io-real/net/http"],
-            "simulator/main.cpp": ["agent/daemon/web_ui.hpp"]}
+            "simulator/main.cpp": ["agent/daemon/web_ui.hpp", "io-real/loop/memory.hpp"]}
 # CheckResult is what the API shows of a check.
 ALLOWED |= {"simulator/rules/tasks": [*FOR_RULES, "core/client/services/check.hpp"]}
 # SILENCE sends its request through the API's front door, and unpacks task events.

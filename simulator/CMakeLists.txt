@@ -82,5 +82,5 @@ add_subdirectory(report/page)
 
 if(NOMAD_PROGRAMS)
   add_executable(nomad-sim main.cpp)
-  target_link_libraries(nomad-sim PRIVATE agent_web_ui allocator simulator fmt::fmt)
+  target_link_libraries(nomad-sim PRIVATE agent_web_ui allocator io_real_memory simulator fmt::fmt)
 endif()

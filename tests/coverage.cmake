@@ -1,7 +1,7 @@
 # nomad-sim-coverage, for scripts/coverage: core is compiled once more, with counters and without the known bugs. The linker
 # prefers those objects, and takes all other code from the libraries of nomad-sim.
 add_executable(nomad-sim-coverage EXCLUDE_FROM_ALL simulator/main.cpp)
-target_link_libraries(nomad-sim-coverage PRIVATE agent_web_ui allocator simulator fmt::fmt)
+target_link_libraries(nomad-sim-coverage PRIVATE agent_web_ui allocator io_real_memory simulator fmt::fmt)
 target_link_options(nomad-sim-coverage PRIVATE -fprofile-instr-generate)
 
 # Library headers get no counters (profile-list), which keeps the build small and the runs quick. Paths are relative to the
