@@ -7,6 +7,12 @@
 #include "core/client/task/interpolation.hpp"
 
 namespace core::client {
+namespace {
+
+// After a restart of the agent, a driver can run no script in a task until it has found that task again.
+bool is_being_recovered(const Task& task) { return task.runner().awaited() == TaskRunner::Awaited::recovery; }
+
+}  // namespace
 
 void ConsulSync::on(Turn& turn, const ConsulChecksRead&) {
   consul::Consul* const agent = link_.get();
@@ -62,7 +68,7 @@ void ConsulSync::offer(Turn& turn, const std::string& alloc_id) {
     // Skip script checks whose task is not running. A group service may be registered before that task has started.
     std::erase_if(offered.scripts, [&](const ScriptChecks::Script& script) {
       const auto task = runner->tasks().all().find(script.program.inside->task);
-      return task != runner->tasks().all().end() && !is_up(task->second);
+      return task != runner->tasks().all().end() && (!is_up(task->second) || is_being_recovered(task->second));
     });
   }
   add_tokens(offered);
@@ -99,7 +105,10 @@ std::optional<parts::Ticket> ConsulSync::run_in_task(Turn& turn, Calls::Owner& o
   if (!drivers_.has(driver)) return std::nullopt;
   const Task& task = allocs_.find(key.alloc_id)->tasks().all().at(key.task);
   program = interpolated_script(TaskEnv(task.place()), std::move(program));
-  auto ended = [this, key, then = std::move(then)](Turn& next, world::ProgramRan ran) {
+  auto ended = [this, key, is_early = is_being_recovered(task), then = std::move(then)](Turn& next,
+                                                                                        world::ProgramRan ran) {
+    // The task is not to blame, so the check keeps its status.
+    if (is_early && !ran.error.empty()) ran.code = world::ErrorCode::no_resources;
     if (const AllocRunner* const runner = allocs_.find(key.alloc_id))
       for (std::string* const text : {&ran.output, &ran.errors, &ran.error})
         *text = runner->tasks().all().at(key.task).without_secrets(std::move(*text));
