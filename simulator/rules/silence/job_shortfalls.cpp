@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/api/allocs/task_events.hpp"
+#include "core/model/event_reason.hpp"
 #include "core/model/one_off.hpp"
 #include "simulator/rules/jobs/rows.hpp"
 #include "simulator/rules/silence/shortfall.hpp"
@@ -186,6 +187,12 @@ class JobLook {
       out_.waived = "the job waits for its turn, as its file asks";
   }
 
+  static bool is_restart_by_operator(const model::TaskEvent& event) {
+    using enum model::EventReason;
+    const model::EventReason reason = model::event_reason(event.restart_reason);
+    return reason == user_restarts_task || reason == user_restarts_running || reason == user_restarts_all;
+  }
+
   // A replacement for a failed allocation is progress only once it works.
   void note_progress(const Instance& one) {
     const model::Allocation& alloc = *one.alloc;
@@ -197,6 +204,10 @@ class JobLook {
       return;
     }
     if (alloc.desired_transition.has_restart_turn()) note_stopping(one, group);
+    // A task that an operator has restarted gets the time of a new one to pass its checks.
+    for (const auto& [name, task] : alloc.task_states)
+      if (task.restarts > 0 && std::ranges::any_of(task.events, is_restart_by_operator))
+        out_.milestones.push_back(fmt::format("restarted {} {} {}", alloc.id, name, task.started_at.unix_ns));
     const auto before = state_.alloc(alloc.previous_allocation);
     if (before != nullptr && before->client_status == model::ClientStatus::failed) return;
     out_.milestones.push_back(fmt::format("placed {} {}", alloc.id, alloc.job->version));
