@@ -6,6 +6,7 @@ about: >
 include: parts/generated.yaml
 cluster: {servers: 3}
 clocks: {drift: 0.1%, offset: 1s}
+workload: {with: [task_life]}
 nemeses:
   - {rate: 2/m, crash: 1 random server, for: 100ms..10s, from: 25s}
   - {rate: 2/m, power_loss: leader, for: 100ms..10s, from: 25s}

@@ -9,7 +9,7 @@ workload:
   jobs: 1..2
   steps: 14..24
   types: [service, system]
-  with: [health]
+  with: [health, task_life]
   without: [new_leader, stop, purge, lock, collect, preemption, relabel]
 visitors:
   files: {service: "gen-*", via: template}

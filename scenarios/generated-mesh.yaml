@@ -5,7 +5,7 @@ about: >
   drained, and stopped with their main task.
 include: parts/generated.yaml
 cluster: {mesh: true, config: {plugin: {nomad-driver-podman: {config: {gc: {container: true}}}}}}
-workload: {jobs: 3..4, steps: 12..20, drivers: [raw_exec, exec, docker, podman]}
+workload: {jobs: 3..4, steps: 12..20, drivers: [raw_exec, exec, docker, podman], with: [task_life]}
 nemeses:
   - {rate: 1/m, consul_away: 1 random client, for: 100ms..8s, from: 25s}
   - {rate: 2/m, crash: 1 random client, for: 100ms..12s, from: 25s}

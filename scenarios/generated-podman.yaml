@@ -5,7 +5,7 @@ about: >
   same rules as tasks of other drivers.
 include: parts/generated.yaml
 cluster: {config: {plugin: {nomad-driver-podman: {config: {gc: {container: true}}}}}}
-workload: {drivers: [podman, podman, podman, podman, podman, podman]}
+workload: {drivers: [podman, podman, podman, podman, podman, podman], with: [task_life]}
 images:
   "app:*": {pulls_in: 100ms..8s}
 nemeses:

@@ -4,6 +4,7 @@ about: >
   nomad#10152, nomad#19394: a restart of the agent issued new certificates, and restarted the tasks that had them.
 include: parts/generated.yaml
 cluster: {vault: true, consul: true}
+workload: {with: [task_life]}
 nemeses:
   - {rate: 4/m, crash: 1 random client, for: 100ms..3s, from: 25s}
   - {rate: 1/m, restart: 1 random client, from: 25s}

@@ -278,7 +278,7 @@ void describe(Keys<WorkloadPlan>& keys) {
       .key("with", &WorkloadPlan::with,
            "optional features to generate: corrections, templates, csi, sticky_volumes, regions, health, "
            "handovers, rolling_restarts, rebalance, broken_jobs, moves, devices, plugin_faults, shapes, gates, "
-           "chores, readers or waiting")
+           "chores, readers, task_life or waiting")
       .key("filler", &WorkloadPlan::filler,
            "number of unrelated writes before each step, at most 1000; servers pack an ended job after 500 log entries")
       .key("namespace", &WorkloadPlan::name_space, "namespace of the generated jobs; it is created if necessary")

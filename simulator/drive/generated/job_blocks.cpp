@@ -9,6 +9,7 @@
 #include "simulator/drive/generated/devices.hpp"
 #include "simulator/drive/generated/placement_blocks.hpp"
 #include "simulator/drive/generated/storage.hpp"
+#include "simulator/drive/generated/task_life.hpp"
 
 namespace simulator::generated {
 namespace {
@@ -150,6 +151,7 @@ json::value draw_tasks(const Drawing& drawing) {
   draw_task_placement(drawing, main);
   if (drawing.mix.has("devices")) draw_device_requests(drawing, main);
   if (dice.chance(25)) main["KillTimeout"] = seconds(dice.one_of({2, 10}));
+  if (drawing.mix.has("task_life")) draw_task_settings(drawing, main);
   json::array tasks{std::move(main)};
   if (!dice.chance(25)) return tasks;
   for (const char* const hook : {"prestart", "poststart", "poststop"}) {

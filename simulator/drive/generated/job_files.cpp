@@ -9,6 +9,7 @@
 #include "simulator/drive/generated/job_blocks.hpp"
 #include "simulator/drive/generated/job_text.hpp"
 #include "simulator/drive/generated/storage.hpp"
+#include "simulator/drive/generated/task_life.hpp"
 
 namespace simulator::generated {
 namespace {
@@ -53,7 +54,8 @@ void complete_service(const json::value& name, json::object& group) {
   if (!group.contains("Networks")) return;
   const json::object check{{"Type", "http"}, {"Path", "/"}, {"Interval", 3'000'000'000}, {"Timeout", 1'000'000'000}};
   json::object service{{"Name", name}, {"Provider", "nomad"}, {"PortLabel", "http"}, {"Checks", json::array{check}}};
-  if (drawn.contains("OnlyServing")) service["OnlyServing"] = drawn.at("OnlyServing");
+  for (const char* const key : {"OnlyServing", "Tags", "CanaryTags", "Meta", "CanaryMeta"})
+    if (drawn.contains(key)) service[key] = drawn.at(key);
   if (drawn.contains("Provider") && !drawn.contains("Connect")) service["Provider"] = drawn.at("Provider");
   group["Services"].emplace_array().emplace_back(std::move(service));
   if (has_standbys) {
@@ -131,6 +133,7 @@ json::object draw_group(const Drawing& drawing, const char* name) {
   json::object group{{"Name", name}};
   draw_blocks(drawing, Block::Of::group, group);
   if (drawing.mix.has("shapes") && drawing.type == "service") reshape(drawing, group);
+  if (drawing.mix.has("task_life")) draw_service_tags(drawing.dice, group);
   return group;
 }
 
@@ -191,6 +194,8 @@ json::object draw_job(Dice& dice, const Mix& mix, const Nodes& nodes, const std:
   const Drawing drawing{dice, mix, nodes, kind.type};
   json::object job{{"ID", id}, {"Type", kind.type}};
   if (kind.name == "parameterized") job["ParameterizedJob"] = json::object{};
+  if (kind.name == "parameterized" && mix.has("task_life"))
+    job["ParameterizedJob"].emplace_object()["MetaOptional"].emplace_array().emplace_back("sim_payload");
   if (kind.name == "periodic")
     job["Periodic"] = json::object{{"Spec", dice.one_of({"*/30 * * * * * *", "*/20 * * * * * *"})},
                                    {"ProhibitOverlap", dice.chance(60)}};

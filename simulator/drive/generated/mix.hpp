@@ -24,10 +24,11 @@ inline constexpr std::array<std::string_view, 36> step_kinds{
     "new_leader",  "relabel",    "set_variable", "csi_plugin",   "csi_volume",   "host_volume",
     "fail_checks", "rebalance",  "favour",       "break_device", "break_plugin", "restart_agent"};
 /// Features that are generated only on request. Without them, saved choices give the same steps as before they existed.
-inline constexpr std::array<std::string_view, 18> features{
+inline constexpr std::array<std::string_view, 19> features{
     "corrections",   "templates",        "csi",       "sticky_volumes", "regions", "health",
     "handovers",     "rolling_restarts", "rebalance", "broken_jobs",    "moves",   "devices",
-    "plugin_faults", "shapes",           "gates",     "waiting",        "readers", "chores"};
+    "plugin_faults", "shapes",           "gates",     "waiting",        "readers", "chores",
+    "task_life"};
 
 struct Mix {
   std::size_t jobs = 2;

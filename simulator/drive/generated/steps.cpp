@@ -20,6 +20,7 @@
 #include "simulator/drive/generated/moves.hpp"
 #include "simulator/drive/generated/placement_blocks.hpp"
 #include "simulator/drive/generated/storage.hpp"
+#include "simulator/drive/generated/task_life.hpp"
 #include "simulator/drive/generated/tight_fits.hpp"
 #include "simulator/drive/generated/waiting.hpp"
 
@@ -102,7 +103,7 @@ Drawn dispatch(Scene& scene) {
   const std::size_t token = scene.dice.below(4);
   const std::size_t times = 1 + scene.dice.below(3);
   const std::string query = token == 0 ? "" : fmt::format("?idempotency_token=t{}", token);
-  const Request request{"PUT", "/v1/job/" + scene.id + "/dispatch" + query, "{}"};
+  const Request request{"PUT", "/v1/job/" + scene.id + "/dispatch" + query, dispatch_body(*scene.job)};
   return Step{fmt::format("dispatch {}{}{}", scene.id, token == 0 ? "" : fmt::format(" with token t{}", token),
                           times == 1 ? "" : fmt::format(", {} times concurrently", times)),
               Requests(times, request)};
@@ -411,6 +412,8 @@ Step draw_step(Dice& dice, const Mix& mix, const core::state::State& state, Desk
   if (Drawn step = mix.has("moves") ? move_cluster(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("corrections") ? correct(scene) : std::nullopt) return std::move(*step);
   if (Drawn step = mix.has("chores") ? do_chore(scene) : std::nullopt) return std::move(*step);
+  if (const auto alloc = mix.has("task_life") && dice.chance(15) ? running_alloc(scene) : nullptr)
+    if (Drawn step = disturb_tasks(scene, *alloc)) return std::move(*step);
   const auto is_allowed = [&](const StepKind& kind) {
     return kind.name == "change" || (mix.has(kind.feature) && std::ranges::count(mix.without, kind.name) == 0);
   };
