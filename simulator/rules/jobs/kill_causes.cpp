@@ -18,13 +18,6 @@ struct KillCause {
   std::string_view signal{};
 };
 
-// Signal names may be in lower case and lack the prefix.
-std::optional<std::int32_t> signal_named(std::string_view signal) {
-  std::string name(signal);
-  for (char& letter : name) letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
-  return core::world::signal_number(name.starts_with("SIG") ? name : "SIG" + name);
-}
-
 bool has_check_restart(const model::Service& service) {
   return service.check_restart ||
          std::ranges::any_of(service.checks, [](const auto& check) { return check.check_restart.has_value(); });
@@ -70,6 +63,12 @@ bool may_name(std::span<const model::TaskEvent> events, const KillCause& cause) 
 }
 
 }  // namespace
+
+std::optional<std::int32_t> signal_named(std::string_view signal) {
+  std::string name(signal);
+  for (char& letter : name) letter = static_cast<char>(std::toupper(static_cast<unsigned char>(letter)));
+  return core::world::signal_number(name.starts_with("SIG") ? name : "SIG" + name);
+}
 
 std::span<const model::TaskEvent> events_of_last_run(const model::TaskState& state) {
   const auto start = std::ranges::find(state.events.rbegin(), state.events.rend(), "Started", &model::TaskEvent::type);

@@ -11,6 +11,9 @@
 
 namespace simulator::promises {
 
+/// The name may be in lower case and lack the prefix.
+std::optional<std::int32_t> signal_named(std::string_view signal);
+
 /// Returns the events after the task's last start, or all events if that start is not among them.
 std::span<const model::TaskEvent> events_of_last_run(const model::TaskState& state);
 

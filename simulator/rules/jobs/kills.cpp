@@ -1,6 +1,6 @@
 // KILL: a client signals a task only if its allocation has to stop, if its DNS server has moved, or for a cause in
 // kill_causes.hpp. It sends the kill signal first, and allows the task `kill_timeout` to exit. A stopped allocation
-// eventually becomes terminal.
+// eventually becomes terminal, and a task that is told to restart does so, even if its agent restarts meanwhile.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -49,6 +49,8 @@ class Kills final : public Promise {
 
     constexpr Duration max_kill_timeout = 30s;
     std::optional<Asked>& asked = run->second;
+    if (signal != sigkill && !asked && !may_be_notice && judged(!is_kill_signal(*alloc, task, signal)))
+      return wrong(fmt::format("is asked to stop with signal {}, which is not its kill_signal", signal));
     if (signal != sigkill && !asked)
       asked = Asked{moment.now, std::min<Duration>(task.kill_timeout.value_or(5s), max_kill_timeout)};
     if (signal != sigkill || may_be_notice || task.kill_signal.ends_with("KILL")) return std::nullopt;
@@ -63,6 +65,9 @@ class Kills final : public Promise {
   void owed(const Moment& moment, Debts& debts) const override {
     for (const Group& group : moment.groups)
       for (const Alloc& alloc : group.allocs) {
+        for (const auto& [name, state] : alloc->task_states)
+          if (is_restart_overdue(moment, *alloc, state))
+            debts.push_back(fmt::format("task {} of {} was told to restart, but runs on", name, title_of(*alloc)));
         if (!alloc->server_terminal() || alloc->client_terminal()) continue;
         const auto node = moment.state.node(alloc->node_id);
         const bool can_tell = node != nullptr && node->status == model::NodeStatus::ready && moment.hosts.works(*node);
@@ -79,6 +84,23 @@ class Kills final : public Promise {
     WallTime at;
     Duration timeout;
   };
+
+  // Other drivers have a default of their own, and an engine may deliver a signal after the job has been updated.
+  static bool is_kill_signal(const model::Allocation& alloc, const model::Task& task, std::int32_t signal) {
+    if (task.driver == "raw_exec" || task.driver == "exec")
+      return signal_named(task.kill_signal.empty() ? "SIGINT" : task.kill_signal) == signal;
+    return task.kill_signal.empty() || signal_named(task.kill_signal) == signal ||
+           excused("the allocation was updated", alloc.alloc_modify_index != alloc.create_index);
+  }
+
+  bool is_restart_overdue(const Moment& moment, const model::Allocation& alloc, const model::TaskState& state) const {
+    if (asked_.empty() || state.state != model::TaskRunState::running) return false;
+    const auto events = events_of_last_run(state);
+    const auto order = std::ranges::find(events, "Restart Signaled", &model::TaskEvent::type);
+    return order != events.end() && std::ranges::count(events, "Killing", &model::TaskEvent::type) == 0 &&
+           is_settled(moment.state, alloc) && moment.hosts.works(*moment.state.node(alloc.node_id)) &&
+           judged(is_over(moment.now, WallTime{order->time}, time_to_stop(alloc)));
+  }
 
   // A client destroys a run of an external driver whose start it has not seen confirmed, or that the plugin has lost.
   static bool is_given_up(const Moment& moment, const model::Allocation& on_client, const model::Task& task) {

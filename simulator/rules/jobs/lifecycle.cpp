@@ -36,7 +36,7 @@ class Lifecycle final : public Promise {
     const bool is_first = seen->second.signalled.empty();
     if (!seen->second.signalled.insert(process.task).second) return std::nullopt;
     const model::TaskGroup& group = spec_of(*alloc);
-    const Duration delay = group.shutdown_delay.value_or(Duration{});
+    const Duration delay = group.shutdown_delay.value_or(Duration{}) + group.tasks.front().shutdown_delay;
     const bool is_delayed = is_first && group.tasks.size() == 1 && !alloc->desired_transition.no_shutdown_delay;
     if (is_delayed && !may_be_over(moment.now, *seen->second.stopped_at, delay))
       return fmt::format("{} is signalled before its shutdown_delay has elapsed", title_of(*alloc));

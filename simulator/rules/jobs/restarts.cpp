@@ -35,7 +35,7 @@ class Restarts final : public Promise {
     if (is_first && past_.is_inherited(*alloc)) runs.is_plain = false;  // its restart interval began at an unknown time
     if (is_first) return std::nullopt;
     // Stop checking this task after an agent restart or a job update. The agent may not know how the task ended, and
-    // the new version may have a different restart policy.
+    // the new version may have a different restart policy. restart_attempts.cpp goes on with the reported events.
     runs.is_plain = runs.is_plain && runs.agent_life == process.agent_life && runs.version == alloc->job->version;
     // A run that its plugin has lost is repeated without counting as a restart.
     runs.is_plain = runs.is_plain && moment.hosts.plugin_faults(*alloc) == Hosts::PluginFaults::none;

@@ -78,6 +78,11 @@ std::optional<std::string> difference_of(const AllocSight& sight, const core::mo
            std::ranges::any_of(listed, [&](const boost::json::value& one) { return one.as_string() == tag; });
   };
   if (listed.size() != tags.size() || !std::ranges::all_of(tags, is_listed)) return "has the wrong tags";
+  for (const auto& [key, value] : is_canary && !service.canary_meta.empty() ? service.canary_meta : service.meta) {
+    const boost::json::value* const got = entry.at("Meta").as_object().if_contains(key);
+    if (!key.contains("${") && !value.contains("${") && (got == nullptr || got->as_string() != value))
+      return "has the wrong metadata";
+  }
   const auto& ports = sight.alloc.allocated_resources.shared.ports;
   const auto port = std::ranges::find(ports, service.port_label, &core::model::AllocatedPort::label);
   if (port != ports.end() && port->to <= 0 &&

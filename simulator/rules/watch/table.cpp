@@ -34,10 +34,13 @@
 #include "simulator/rules/tasks/cut_off.hpp"
 #include "simulator/rules/tasks/device_users.hpp"
 #include "simulator/rules/tasks/dns_answers.hpp"
+#include "simulator/rules/tasks/driver_orders.hpp"
 #include "simulator/rules/tasks/early_fetches.hpp"
 #include "simulator/rules/tasks/mesh.hpp"
 #include "simulator/rules/tasks/outlive.hpp"
 #include "simulator/rules/tasks/plugin_harm.hpp"
+#include "simulator/rules/tasks/recall.hpp"
+#include "simulator/rules/tasks/rendered.hpp"
 #include "simulator/rules/tasks/serving_lists.hpp"
 #include "simulator/rules/tasks/serving_reports.hpp"
 #include "simulator/rules/tasks/single_writer.hpp"
@@ -234,6 +237,12 @@ constexpr RuleRow cluster_rows[] = {
      rule_from<Mesh, &RuleSetup::region, &RuleSetup::coverage>},
     {"ENV", "Tasks get the specified variables, arguments, user, network, ports and names.", Scope::region,
      rule_from<TaskEnvironment, &RuleSetup::cluster>},
+    {"DRIVERS", "Drivers pass on the job's limits and options, and report no running task as ended.", Scope::region,
+     [](RuleSetup& setup) { return make_driver_orders(*setup.cluster); }},
+    {"RENDERED", "Templates and dispatch payloads have the specified contents, mode and owner.", Scope::region,
+     [](RuleSetup& setup) { return make_rendered(*setup.cluster); }},
+    {"RECALL", "A restarted client knows what it knew about its allocations, tasks and metadata.", Scope::region,
+     [](RuleSetup& setup) { return make_recall(*setup.cluster, *setup.scenario); }},
     {"EXCLUSIVE", "No device is used by two processes at once, and a process gets exactly its task's devices.",
      Scope::region, [](RuleSetup& setup) { return make_device_users(*setup.cluster, *setup.coverage); }},
     {"PLUGINS",
