@@ -226,8 +226,10 @@ json::object submission_of(json::object job) {
     if (!job.contains("Meta")) job["Meta"].emplace_object();
     job.at("Meta").as_object()[key] = value;
   };
-  if (job.contains("ParameterizedJob"))
-    job.at("ParameterizedJob").as_object()["MetaOptional"] = json::array(1, json::value("sim_priority"));
+  if (job.contains("ParameterizedJob")) {
+    json::value& keys = job.at("ParameterizedJob").as_object()["MetaOptional"];
+    (keys.is_array() ? keys.get_array() : keys.emplace_array()).emplace_back("sim_priority");
+  }
   if (job.contains("Periodic")) {
     const CronForm& cron = cron_forms[form % cron_forms.size()];
     json::object& periodic = job.at("Periodic").as_object();
