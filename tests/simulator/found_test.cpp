@@ -42,6 +42,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"dispatched-beside-unseen-peer", "dispatch gen-2 with token t3, 3 times concurrently"},
         Found{"nodes-back-after-failed-deployment", "make client-1 eligible"},
         Found{"up-between-rounds", "server-4 starts and joins"},
+        Found{"nonvoter-back-between-looks", "server-3 starts and comes back"},
         Found{"collected-after-restore", "the state is restored from a snapshot"},
         Found{"watch-at-stale-server", "is no longer the leader"},
         Found{"write-at-stalled-server", "client-2 is no longer the leader"},
