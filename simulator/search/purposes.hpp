@@ -7,10 +7,10 @@
 
 namespace simulator::search {
 
-inline constexpr std::array<std::string_view, 31> purposes{
-    "agent",       "api",         "clock",    "cluster", "compute",  "disk",        "disk-faults", "dns",
-    "dns queries", "flaky links", "host",     "latency", "link",     "liveness",    "machine",     "nemesis",
-    "network",     "operator",    "outside",  "plugins", "power",    "registers",   "start",       "swarm",
-    "task times",  "tasks",       "timeline", "traps",   "workload", "workload in", "world"};
+inline constexpr std::array<std::string_view, 32> purposes{
+    "agent",       "api",         "clock",   "cluster",  "compute", "disk",     "disk-faults", "dns",
+    "dns queries", "flaky links", "host",    "latency",  "link",    "liveness", "machine",     "nemesis",
+    "network",     "operator",    "outside", "plugins",  "power",   "readers",  "registers",   "start",
+    "swarm",       "task times",  "tasks",   "timeline", "traps",   "workload", "workload in", "world"};
 
 }  // namespace simulator::search
