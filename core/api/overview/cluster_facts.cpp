@@ -5,9 +5,11 @@
 #include <fmt/format.h>
 
 #include "core/api/overview/causes.hpp"
+#include "core/api/overview/machine_problems.hpp"
 #include "core/model/consul_wish.hpp"
 #include "core/model/serving.hpp"
 #include "core/scheduler/cluster.hpp"
+#include "core/state/arrivals.hpp"
 #include "core/state/shortlists.hpp"
 
 namespace core::api {
@@ -39,6 +41,8 @@ const std::vector<Outage>& ClusterFacts::outages() {
     if (is_missed(*node)) missed.push_back(node.get());
     return spend_on_row(call_.budget);
   });
+  const auto replaced = replaced_nodes(call_, missed);
+  std::erase_if(missed, [&](const model::Node* node) { return replaced.contains(node); });
   std::ranges::stable_sort(missed, {}, &model::Node::status_updated_at);
   std::vector<const model::Node*> together;
   for (const model::Node* node : missed) {
@@ -149,7 +153,7 @@ bool ClusterFacts::has_unreachable_allocs(const model::Job& job) {
     auto& jobs = unreachable_jobs_.emplace();
     const state::State& state = call_.state();
     for (auto it = state.shortlists().node_uses().begin(); !it.at_end() && spend_on_row(call_.budget); ++it) {
-      if (model::is_reachable(state.node(it->key).get())) continue;
+      if (const auto node = state.node(it->key); model::is_reachable(node.get()) && !state::is_awaited(*node)) continue;
       state.live_allocs_of_node(it->key, [&](const state::Ref<model::Allocation>& alloc) {
         jobs.emplace(alloc->namespace_, alloc->job_id);
         return spend_on_row(call_.budget);

@@ -64,7 +64,7 @@ class ClusterFacts {
   bool has_tried_too_many_nodes() const;
   /// Says that the allocation's node stopped sending heartbeats, and how many others did so with it.
   std::string outage_text(const model::Allocation& alloc);
-  /// Whether an allocation of the job has not ended, and its node is down, disconnected or gone.
+  /// Whether an allocation of the job has not ended, and its node is down, disconnected, gone or awaited.
   bool has_unreachable_allocs(const model::Job& job);
   /// Whether any client has found Consul.
   bool has_consul();

@@ -18,6 +18,7 @@
 #include "core/api/overview/waits.hpp"
 #include "core/model/one_off.hpp"
 #include "core/scheduler/roster.hpp"
+#include "core/state/arrivals.hpp"
 #include "core/state/gates.hpp"
 #include "core/state/holds.hpp"
 #include "core/state/runs.hpp"
@@ -131,6 +132,7 @@ class Diagnosis {
   }
 
   void count_allocs() {
+    has_read_allocs_ = true;
     const scheduler::AllocList current = read_current_allocs(call_, job_);
     for (const model::Allocation* alloc : current) {
       if (auto problem = cut_off_problem(job_, *alloc)) {
@@ -169,7 +171,8 @@ class Diagnosis {
     const auto is_past = [](const Problem& one) { return one.is("restarts") || one.is("reverted"); };
     if (job_.status == model::JobStatus::dead || waits_in_line_ || !std::ranges::all_of(out_.problems, is_past)) return;
     const Unfinished left{is_short_of_instances(),
-                          deployment_ != nullptr && deployment_->active() ? deployment_ : nullptr, is_drained_};
+                          deployment_ != nullptr && deployment_->active() ? deployment_ : nullptr, is_drained_,
+                          has_read_allocs_ ? state::awaited_alloc_of(call_.state(), job_) : nullptr};
     if (auto problem = stall_problem(call_, job_, left)) out_.problems.push_back(std::move(*problem));
   }
 
@@ -314,6 +317,7 @@ class Diagnosis {
   const model::Deployment* deployment_;
   AllocJudge judge_;
   std::map<std::string_view, GroupCounts> groups_;
+  bool has_read_allocs_ = false;  // otherwise none is on an awaited node
   bool is_drained_ = false;
   bool waits_in_line_ = false;
   JobHealth out_;

@@ -12,6 +12,7 @@
 #include "core/model/device_use.hpp"
 #include "core/model/machine_warnings.hpp"
 #include "core/model/unresponsive.hpp"
+#include "core/state/arrivals.hpp"
 #include "core/trust/authority.hpp"
 
 namespace core::api {
@@ -104,7 +105,42 @@ Problem stopped_agent_problem(const model::Node& node, const model::AnnouncedSto
   return out;
 }
 
+// Nothing ends the wait for such a node, and its allocations are never replaced.
+Problem never_arriving_problem(const model::Node& node) {
+  Problem out = of_node(node, machine_problem("node-silent", node.name, "", "silent\n" + node.id), {});
+  out.cause = fmt::format(
+      "Node \"{}\" has not moved to this cluster, and its machine has registered as a new node. The old node's "
+      "allocations still count as running.",
+      node.name);
+  out.facts.advice = fmt::format("Stop its old tasks, and run `nomad operator migrate abandon {}`.", node.id);
+  return out;
+}
+
 }  // namespace
+
+std::set<const model::Node*> replaced_nodes(const Call& call, std::span<const model::Node* const> absent) {
+  std::set<const model::Node*> out;
+  if (absent.empty()) return out;
+  std::multimap<std::string_view, const model::Node*> by_name;
+  for (const model::Node* node : absent) by_name.emplace(node->name, node);
+  const bool has_unique_names = trust::trust_of(call.state()) != nullptr;
+  const auto is_same_machine = [&](const model::Node& old, const model::Node& other) {
+    if (has_unique_names || old.http_addr != other.http_addr) return has_unique_names;
+    const auto address = Address::parse(old.http_addr);
+    return address ? !address->is_loopback() : !old.http_addr.empty();
+  };
+  call.state().nodes("", [&](const state::Ref<model::Node>& other) {
+    if (state::is_awaited(*other)) return spend_on_row(call.budget);
+    for (auto [one, end] = by_name.equal_range(other->name); one != end && call.budget.spend(1); ++one) {
+      const model::Node& old = *one->second;
+      const bool is_later =
+          other->status == model::NodeStatus::ready || other->status_updated_at > old.status_updated_at;
+      if (is_later && is_same_machine(old, *other)) out.insert(&old);
+    }
+    return spend_on_row(call.budget);
+  });
+  return out;
+}
 
 Problem impaired_node_problem(const model::Node& node) {
   if (const auto stop = model::announced_stop(node); stop && stop->grace > Duration{})
@@ -146,7 +182,9 @@ std::vector<Problem> machine_problems(const Call& call) {
   }
   if (call.state().scheduler_config().pause_eval_broker)
     out.push_back(machine_problem("scheduling-paused", "", "", "broker"));
+  std::vector<const model::Node*> awaited;
   call.state().nodes("", [&](const state::Ref<model::Node>& node) {
+    if (state::is_awaited(*node)) awaited.push_back(node.get());
     if (node->status != model::NodeStatus::ready) return spend_on_row(call.budget);
     if (!node->impairment.empty()) {
       if (model::presence_of(*node) == model::Presence::agent_stopped) explain_by_stop(node->name, out);
@@ -182,6 +220,9 @@ std::vector<Problem> machine_problems(const Call& call) {
     silent.node_id = id;
     silent.node_name = node->name;
   }
+  const auto replaced = replaced_nodes(call, awaited);
+  for (const model::Node* node : awaited)
+    if (replaced.contains(node)) out.push_back(never_arriving_problem(*node));
   add_member_problems(call, out);
   return out;
 }

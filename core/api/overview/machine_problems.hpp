@@ -1,6 +1,9 @@
 // The problems of machines that still answer but cannot do their work, and of servers that have failed.
 #pragma once
 
+#include <set>
+#include <span>
+
 #include "core/api/call.hpp"
 #include "core/api/overview/problem.hpp"
 
@@ -9,6 +12,10 @@ namespace core::api {
 /// Requires a node with an impairment.
 Problem impaired_node_problem(const model::Node& node);
 Problem server_problem(const TroubledServer& server);
+
+/// Returns those of the `absent` nodes whose machine has since registered as another node, as after a reinstallation.
+/// Names are unique only in a managed cluster, so elsewhere the address must be the same too.
+std::set<const model::Node*> replaced_nodes(const Call& call, std::span<const model::Node* const> absent);
 
 /// Returns the problems of the servers and the nodes, except for missed heartbeats. The caller must have node:read.
 std::vector<Problem> machine_problems(const Call& call);

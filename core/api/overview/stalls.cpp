@@ -7,7 +7,6 @@
 #include "core/api/allocs/task_events.hpp"
 #include "core/api/overview/waits.hpp"
 #include "core/model/serving.hpp"
-#include "core/state/arrivals.hpp"
 #include "core/state/holds.hpp"
 
 namespace core::api {
@@ -44,6 +43,11 @@ class StallSearch {
   StallSearch(const Call& call, const model::Job& job, const Unfinished& left) : call_(call), job_(job), left_(left) {}
 
   std::optional<Problem> find() && {
+    // The scheduler ignores such a job, so nothing that happens to its allocations is progress.
+    if (left_.awaited != nullptr && !is_recent())
+      return of_alloc(*left_.awaited, "",
+                      fmt::format("The job is not scheduled until node \"{}\" has moved to this cluster.",
+                                  left_.awaited->node_name));
     if (left_.deployment != nullptr) changed_at(left_.deployment->modify_time);
     if (is_recent()) return std::nullopt;
     call_.state().evals_of_job(job_.namespace_, job_.id, [&](const state::Ref<model::Evaluation>& eval) {
@@ -123,10 +127,6 @@ class StallSearch {
     if (pending_ != nullptr) {
       const WallTime due = std::max(WallTime{pending_->modify_time}, pending_->wait_until);
       if (call_.now.wall < due + max_stall || call_.state().scheduler_config().pause_eval_broker) return std::nullopt;
-      if (const auto awaited = state::awaited_alloc_of(call_.state(), job_))
-        return of_alloc(
-            *awaited, "",
-            fmt::format("The job is not scheduled until node \"{}\" has moved to this cluster.", awaited->node_name));
       Problem out = job_problem(job_, "stalled",
                                 fmt::format("No scheduler has finished evaluation {:.8}.", pending_->id), due.unix_ns);
       out.facts.advice = "Check the leader's load, and its settings num_schedulers and enabled_schedulers.";
@@ -160,8 +160,9 @@ class StallSearch {
 }  // namespace
 
 std::optional<Problem> stall_problem(const Call& call, const model::Job& job, const Unfinished& left) {
-  if ((!left.lacks_instances && left.deployment == nullptr && !left.is_drained) || state::is_held(call.state(), job))
-    return std::nullopt;
+  const bool is_unfinished =
+      left.lacks_instances || left.deployment != nullptr || left.is_drained || left.awaited != nullptr;
+  if (!is_unfinished || state::is_held(call.state(), job)) return std::nullopt;
   return StallSearch(call, job, left).find();
 }
 

@@ -11,6 +11,7 @@ struct Unfinished {
   bool lacks_instances = false;
   const model::Deployment* deployment = nullptr;  // an active one
   bool is_drained = false;                        // it has an allocation on a draining node
+  state::Ref<model::Allocation> awaited{};        // state::awaited_alloc_of()
 };
 
 /// Returns nullopt until the job's rows have stayed the same for a minute longer than its file gives the current step.
