@@ -7,6 +7,7 @@
 #include "core/api/allocs/task_events.hpp"
 #include "core/model/event_reason.hpp"
 #include "core/model/one_off.hpp"
+#include "core/state/arrivals.hpp"
 #include "simulator/rules/jobs/rows.hpp"
 #include "simulator/rules/silence/shortfall.hpp"
 #include "simulator/rules/tasks/service_facts.hpp"
@@ -95,8 +96,11 @@ class JobLook {
       const io_sim::HostTask* const run = run_of(out, task);
       return run != nullptr && !run->ended && !(task.lifecycle && task.lifecycle->sidecar);
     };
+    // A cut stands for the old cluster, in which an awaited node's instances go on serving.
+    const bool serves_there =
+        out.truth.status == ServingTruth::Status::unreachable && core::state::is_on_awaited_node(state_, alloc);
     out.works = !promises::is_batch(job_)
-                    ? !alloc.terminal() && out.truth.serves()
+                    ? !alloc.terminal() && (out.truth.serves() || serves_there)
                     : alloc.client_status == model::ClientStatus::complete ||
                           (out.truth.has_process && std::ranges::any_of(promises::spec_of(alloc).tasks, is_at_work));
     return out;
@@ -141,6 +145,9 @@ class JobLook {
                                                                            : "does not run");
     if (one.alloc->terminal()) return;
     if (one.truth.host) add_machine(region_, *one.truth.host, out_);
+    if (one.truth.host && core::state::is_on_awaited_node(state_, *one.alloc) &&
+        (!region_.cluster.world().is_up(*one.truth.host) || !is_reachable(region_.cluster, *one.truth.host)))
+      out_.waived = "the node is still in the cluster whose state was imported";
     if (is_downloading(*one.alloc))
       out_.allowances.push_back({"an image or an artifact is on its way", time_to_download});
     if (one.truth.status == Status::checks_failing)

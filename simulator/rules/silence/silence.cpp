@@ -6,8 +6,10 @@
 
 #include <fmt/format.h>
 
+#include "core/state/arrivals.hpp"
 #include "simulator/rules/api/values.hpp"
 #include "simulator/rules/checker.hpp"
+#include "simulator/rules/jobs/rows.hpp"
 #include "simulator/rules/silence/shortfall.hpp"
 #include "simulator/rules/sound.hpp"
 #include "simulator/rules/visitors/deadline.hpp"
@@ -34,6 +36,13 @@ constexpr std::string_view job_kinds_that_stay =
 constexpr std::string_view kinds_of_absence =
     "node-down node-disconnected node-silent node-impaired agent-stopped server-failed server-impaired server-not-peer "
     "member-without-node port-closed";
+
+bool offers_service(const core::model::TaskGroup& group, const std::string& name) {
+  const auto is_among = [&](const std::vector<core::model::Service>& services) {
+    return std::ranges::any_of(services, [&](const auto& one) { return one.name == name && one.provider == "nomad"; });
+  };
+  return is_among(group.services) || std::ranges::any_of(group.tasks, is_among, &core::model::Task::services);
+}
 
 class SilenceRule final : public Rule {
  public:
@@ -131,7 +140,9 @@ class SilenceRule final : public Rule {
     for (const VisitedInstance& instance : visit.service->instances) {
       const auto job = state_.job(instance.alloc->namespace_, instance.alloc->job_id);
       const auto* const group = job != nullptr && !job->stop ? job->find_group(instance.alloc->task_group) : nullptr;
-      if (group == nullptr || group->count == 0 || job->runs_to_completion()) continue;
+      if (group == nullptr || group->count == 0 || job->runs_to_completion() ||
+          !offers_service(*group, visit.service->name))
+        continue;
       is_wanted = true;
       std::ranges::copy(names_of_job(state_, *job), std::back_inserter(out.jobs));
       out.milestones.push_back(fmt::format("{} {}", instance.alloc->id, instance.has_worked));
@@ -218,10 +229,11 @@ class SilenceRule final : public Rule {
         deployment->job_version == job->version)
       return false;
     // The nodes on which a system job cannot be placed are no shortfall, because only the scheduler knows them.
-    bool is_steady = !job->is_per_node();
+    bool is_steady = !job->is_per_node() && core::state::awaited_alloc_of(state_, *job) == nullptr;
     state_.allocs_of_job(name.first, name.second, [&](const auto& alloc) {
       if (!alloc->terminal())
-        is_steady = is_steady && known_.serves(*alloc) == true && serving_truth(cluster_, *alloc).since <= since;
+        is_steady = is_steady && promises::has_version(*alloc, *job) && known_.serves(*alloc) == true &&
+                    serving_truth(cluster_, *alloc).since <= since;
       return is_steady;
     });
     return is_steady;
@@ -229,7 +241,12 @@ class SilenceRule final : public Rule {
 
   bool is_well(const std::string& name) {
     const auto machine = cluster_.find(name);
-    return machine && machine_short_at_[*machine] + time_to_resolve <= world_.now() &&
+    bool is_awaited = false;
+    state_.nodes("", [&](const auto& node) {
+      is_awaited = node->name == name && core::state::is_awaited(*node);
+      return !is_awaited;
+    });
+    return machine && !is_awaited && machine_short_at_[*machine] + time_to_resolve <= world_.now() &&
            is_sound(world_.disk(*machine).faults()) && known_.is_undisturbed(*machine, max_silence);
   }
 

@@ -225,8 +225,9 @@ void VisitedServices::look_at_row(VisitedInstance& instance, const core::model::
   if (row != nullptr && !row->server_terminal()) instance.is_stopped_unheard = conditions_.is_in_grace(instance.node);
   const auto offers_it = [&] {
     bool found = false;
-    each_visited_service(*row->job->find_group(row->task_group),
-                         [&](const auto& spec) { found = found || spec.name == instance.spec.name; });
+    each_visited_service(*row->job->find_group(row->task_group), [&](const auto& spec) {
+      found = found || (spec.name == instance.spec.name && spec.provider == "nomad");
+    });
     return found;
   };
   if (row != nullptr && core::model::is_lost_or_unknown(*row)) {
