@@ -82,6 +82,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"awaited-machine-is-new-node", "client-1 joins as a new node"},
         Found{"update-waits-for-machine", "job gen-3 is registered: 3 allocations wanted (version 2)"},
         Found{"service-moves-to-consul", "job gen-1: 1 allocation updated in place"},
+        Found{"template-after-change-of-server", "the disk hangs on client-1"},
         Found{"topology-with-unknown", "GET /v1/nodes/topology"},
         Found{"empty-node-returns-during-drain", "client-1 is back"},
         Found{"failed-on-ineligible-node", "make client-1 ineligible"},

@@ -160,7 +160,10 @@ std::vector<world::TaskKey> Catalogue::answered(Now now, wire::rpc::CallId call,
     if (is_denied && owner != asked_as_.end() && !is_tokens)
       if (const auto tokens = questions_.find(identities_question(owner->second)); tokens != questions_.end())
         tokens->second.due = std::min(tokens->second.due, signed_at_[tokens->first] + min_token_interval);
+    const bool was_interrupted = question.answer != nullptr && !question.failures.any() && !is_denied;
     auto told = fail(now, question, failure_text(body), is_denied, rng);
+    // A change of server ends all blocking queries, and must not keep a running task's files outdated for a backoff.
+    if (was_interrupted) question.due = std::min(question.due, now.instant + min_server_query_interval);
     if (!is_tokens) return told;
     // Do not use `nomad_retry`: it applies to templates and may exceed the token's remaining lifetime.
     question.due = now.instant + rng.between(tokens_retry, 2 * tokens_retry);
