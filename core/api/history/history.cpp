@@ -271,13 +271,14 @@ Outcome job_runs(Call& call) {
   const std::string namespace_ = call.namespace_();
   const auto job = call.state().job(namespace_, call.id);
   const auto history = job != nullptr ? state::run_history(call.state(), *job) : nullptr;
-  // A summary changes when an allocation ends, and is deleted when its job is collected.
-  const std::uint64_t index = std::max({index_of(call, state::Table::jobs), index_of(call, state::Table::job_summaries),
-                                        index_of(call, state::Table::run_histories)});
-  std::vector<state::Touched> watched{state::watch::job(namespace_, call.id),
-                                      state::watch::job_summary(namespace_, call.id),
-                                      prefix(state::watch::job(namespace_, call.id + "/")),
-                                      state::watch::row<state::RunHistories>(state::job_key(namespace_, call.id))};
+  // The job's own run is computed from its allocations. A child's summary is deleted when the child is collected.
+  const std::uint64_t index =
+      std::max({index_of(call, state::Table::jobs), index_of(call, state::Table::job_summaries),
+                index_of(call, state::Table::run_histories), index_of(call, state::Table::allocs)});
+  std::vector<state::Touched> watched{
+      state::watch::job(namespace_, call.id), state::watch::job_allocs(namespace_, call.id),
+      state::watch::job_summary(namespace_, call.id), prefix(state::watch::job(namespace_, call.id + "/")),
+      state::watch::row<state::RunHistories>(state::job_key(namespace_, call.id))};
   return read(call, index, std::move(watched), [&] {
     if (job == nullptr) return failure(404, "job not found");
     const model::RunHistory none;

@@ -83,7 +83,7 @@ Outcome list_csi_volumes(Call& call) {
     return volume.id.starts_with(call.query.get("prefix")) && fits_query(call, "plugin_id", volume.plugin_id) &&
            (node_id.empty() || std::ranges::any_of(volume.claims, is_on_node));
   };
-  return read_tables(call, {Table::csi_volumes, Table::nodes}, [&] {
+  return read_tables(call, {Table::csi_volumes, Table::nodes, Table::jobs, Table::job_summaries}, [&] {
     auto plugins = state::csi_plugins(call.state());
     return page_of<state::CsiVolumes>(
         call, wanted, [&](const auto& volume) { return volume_stub(volume, plugins[volume.plugin_id]); });
@@ -118,8 +118,11 @@ Outcome list_claims(Call& call) {
 Outcome host_read(Call& call) {
   const std::string key = state::pair_key(call.namespace_(), call.id);
   const auto volume = call.state().row<state::HostVolumes>(key);
-  const std::uint64_t index = volume != nullptr ? volume->modify_index : index_of(call, Table::host_volumes);
-  return read(call, index, {state::watch::row<state::HostVolumes>(key)}, [&] {
+  const std::uint64_t index = volume != nullptr ? std::max(volume->modify_index, index_of(call, Table::allocs))
+                                                : index_of(call, Table::host_volumes);
+  std::vector<state::Touched> watched{state::watch::row<state::HostVolumes>(key)};
+  if (volume != nullptr) watched.push_back(state::watch::node_allocs(volume->node_id));
+  return read(call, index, std::move(watched), [&] {
     if (volume == nullptr) return failure(404, "volume not found");
     json::object out = volume_json(*volume);
     call.state().allocs_of_node(volume->node_id, [&](const auto& alloc) {
@@ -133,7 +136,7 @@ Outcome host_read(Call& call) {
 }
 
 Outcome csi_read(Call& call) {
-  return read_tables(call, {Table::csi_volumes, Table::nodes}, [&] {
+  return read_tables(call, {Table::csi_volumes, Table::nodes, Table::jobs, Table::job_summaries, Table::allocs}, [&] {
     const auto volume = call.state().row<state::CsiVolumes>(state::pair_key(call.namespace_(), call.id));
     if (volume == nullptr) return failure(404, "volume not found");
     json::object out = volume_json(*volume, state::csi_plugins(call.state())[volume->plugin_id]);
@@ -156,7 +159,7 @@ Outcome list_plugins(Call& call) {
 
 Outcome plugin_read(Call& call) {
   if (!may_read_plugins(call)) return denied_without("plugin:read");
-  return read_tables(call, {Table::nodes, Table::jobs, Table::job_summaries}, [&] {
+  return read_tables(call, {Table::nodes, Table::jobs, Table::job_summaries, Table::allocs}, [&] {
     const auto plugin = state::csi_plugin(call.state(), call.id);
     if (!plugin) return failure(404, "plugin not found");
     json::object out = plugin_json(*plugin);

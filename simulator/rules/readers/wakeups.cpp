@@ -75,9 +75,6 @@ constexpr LaggingMembers lagging_members[] = {
     {"/v1/node/", "LastAllocUpdateIndex"},
     {"/service", "ModifyIndex"},
     {"/versions", "Index"},
-    {"/runs", "EndTime"},  // it moves when a task ends after its allocation has been counted as ended
-    {"/v1/volume", "Allocations ControllersExpected NodesExpected"},
-    {"/v1/plugin/", "Allocations"},
 };
 
 void erase_members(json::value& value, std::string_view names) {
