@@ -3,15 +3,22 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/model/serving.hpp"
 #include "core/scheduler/sticky_volumes.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/server/requests/dry_run.hpp"
+#include "core/state/arrivals.hpp"
+#include "core/state/gates.hpp"
 
 namespace core::api {
 namespace {
 
+constexpr int max_scale_in_steps = 20;
+
 model::Allocation reported_healthy(model::Allocation alloc, WallTime now) {
   alloc.client_status = model::ClientStatus::running;
+  alloc.unhealthy_checks = {};
+  alloc.tasks_stopping = false;
   if (const model::TaskGroup* const group = alloc.job->find_group(alloc.task_group))
     for (const model::Task& task : group->tasks)
       alloc.task_states[task.name] = {.state = model::TaskRunState::running, .started_at = now, .prefetched = true};
@@ -56,6 +63,9 @@ bool Forecast::spend_on_evaluation(const model::Job& job) {
 scheduler::Scheduled Forecast::evaluate(const model::Job& job, Updates updates) {
   if (!spend_on_evaluation(job)) return {};
   model::Evaluation eval = server::evaluation_of(job, model::EvalTrigger::job_register, call_.now, call_.rng);
+  // A dry run ignores awaited nodes, but it would ignore a gate too.
+  eval.annotate_plan =
+      assumes_arrivals_ && state::awaited_alloc_of(state_, job) != nullptr && !state::is_gated(state_, job);
   const bool deployments = updates == Updates::paced && call_.view.knows_deployments();
   const Rng own = call_.rng.fork();
   return scheduler::plan(state_, eval, own, call_.now.wall, server::scheduler_config_for(state_, eval, deployments),
@@ -70,7 +80,38 @@ Forecast::Failures Forecast::schedule(const model::Job& job, Updates updates) {
     scheduled = evaluate(job, updates);
     commit(scheduled);
   }
+  for (int step = 0; step < max_scale_in_steps && updates == Updates::at_once && exceeds_count(job); ++step) {
+    let_instances_serve(job);
+    scheduled = evaluate(job, updates);
+    commit(scheduled);
+    if (scheduled.plan.empty()) break;
+  }
   return std::move(scheduled.eval.failed_tg_allocs);
+}
+
+bool Forecast::exceeds_count(const model::Job& job) const {
+  if (!job.is_service()) return false;
+  std::map<std::string_view, std::int32_t> live;  // by group
+  state_.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (!alloc->terminal()) ++live[alloc->task_group];
+    return spend_on_row(call_.budget);
+  });
+  return std::ranges::any_of(job.task_groups,
+                             [&](const model::TaskGroup& group) { return live[group.name] > group.count.value_or(1); });
+}
+
+void Forecast::let_instances_serve(const model::Job& job) {
+  state::UpdateAllocsFromClient reports;
+  reports.time = call_.now.wall;
+  state_.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
+    const model::Serving serving = model::serving_of(*alloc, state_.node(alloc->node_id).get());
+    if (serving == model::Serving::stopped || serving == model::Serving::node_unreachable ||
+        (serving == model::Serving::serving && alloc->health().has_value()))
+      return spend_on_row(call_.budget);
+    reports.allocs.push_back(reported_healthy(*alloc, call_.now.wall));
+    return call_.budget.spend(500, 1024);
+  });
+  if (!reports.allocs.empty()) apply(std::move(reports));
 }
 
 void Forecast::commit(const scheduler::Scheduled& scheduled) {

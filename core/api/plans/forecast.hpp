@@ -24,13 +24,16 @@ class Forecast {
   explicit Forecast(const Call& call) : call_(call), state_(call.state()) {}
 
   const state::State& state() const { return state_; }
+  /// Also schedules the jobs that wait for imported nodes, as if those had arrived.
+  void assume_arrivals() { assumes_arrivals_ = true; }
   /// Returns why the command was refused, or "".
   std::string apply(const state::Command& command);
   void mark_for_migration(const std::vector<state::Ref<model::Allocation>>& allocs);
 
   /// Evaluates the job without changing the state.
   scheduler::Scheduled evaluate(const model::Job& job, Updates updates);
-  /// Evaluates the job and carries out the plan, including the handovers that it opens.
+  /// Evaluates the job and carries out the plan, including the handovers that it opens. With `at_once`, that includes
+  /// the stops that wait for the remaining instances to serve.
   Failures schedule(const model::Job& job, Updates updates);
 
   /// The live allocation that has taken this one's place, or null.
@@ -40,6 +43,8 @@ class Forecast {
 
  private:
   bool spend_on_evaluation(const model::Job& job);
+  bool exceeds_count(const model::Job& job) const;
+  void let_instances_serve(const model::Job& job);
   void commit(const scheduler::Scheduled& scheduled);
   void report_from_clients(const model::Plan& plan);
 
@@ -47,6 +52,7 @@ class Forecast {
   state::State state_;
   scheduler::NodeView nodes_;
   std::vector<state::Ref<model::Allocation>> preempted_;
+  bool assumes_arrivals_ = false;
 };
 
 }  // namespace core::api

@@ -134,6 +134,7 @@ json::object annotations_json(const Call& call, const Forecast& forecast, std::s
 AllocChanges add_result(const Call& call, const state::State& before, Forecast& forecast, const model::Job& job,
                         const AppliedChange& applied, json::object& out) {
   using Updates = Forecast::Updates;
+  forecast.assume_arrivals();
   // Canaries need room beside the old allocations, which the final result does not show.
   scheduler::Scheduled first_step;
   if (applied.deploys) first_step = forecast.evaluate(job, Updates::paced);

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/state/arrivals.hpp"
 #include "simulator/rules/readers/probe.hpp"
 
 namespace simulator::readers {
@@ -79,16 +80,12 @@ void plan_change(Probe& probe) {
     if (action == "stop") probe.require(after == 0, "leaves allocations of a stopped job");
     if (action != "scale" || group.name != scaled || job.type != "service" || !may_run) continue;
     const bool is_settled = std::ranges::all_of(allocs, [&](const auto& one) {
-      return one->server_terminal() ? one->client_status == model::ClientStatus::complete
-                                    : promises::is_settled(probe.rows, *one);
+      if (one->server_terminal()) return !one->client_terminal() || one->client_status == model::ClientStatus::complete;
+      return promises::is_settled(probe.rows, *one) ||
+             (!one->terminal() && core::state::is_on_awaited_node(probe.rows, *one));
     });
-    const bool all_serve = std::ranges::all_of(
-        allocs, [&](const auto& one) { return one->terminal() || promises::is_reported_serving(probe.rows, *one); });
-    const bool has_new_allocs = number_at(updates, "Place") + number_at(updates, "DestructiveUpdate") > 0;
     if (excused("an allocation is failing or moving, or finds no room",
-                !is_settled || !at(plan, "FailedTGAllocs").is_null()) ||
-        excused("a plan lacks the stops that wait for the remaining instances to serve",
-                after > count && (has_new_allocs || !all_serve)))
+                !is_settled || !at(plan, "FailedTGAllocs").is_null()))
       continue;
     probe.require(after == count, fmt::format("ends with {} allocations", after));
   }

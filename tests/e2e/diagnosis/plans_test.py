@@ -178,6 +178,15 @@ client {{
         self.assertEqual(self.server.read("/v1/job/web")["Version"], 0)
         self.assertIn("only a batch job", self.change_plan({"JobID": "web", "Action": "rerun"})[0]["Error"])
 
+    def test_a_scale_in_is_planned_with_the_stops_that_wait(self) -> None:
+        self.add_client("only", 1000)
+        # The first instance never starts, so the second one stands in for it.
+        stuck = STUCK_ON_NEW.replace("(env `node.unique.name`) `new`", "(env `NOMAD_ALLOC_INDEX`) `0`")
+        self.run_job(self.server, "held", count=2, group="update {\n max_parallel = 0\n}\n", task=stuck)
+        self.server.running("held")
+        plan = self.change_plan({"JobID": "held", "Action": "scale", "Group": "work", "Count": 1})[0]
+        self.assertEqual(plan["Annotations"]["DesiredTGUpdates"]["work"]["Stop"], 1)
+
     def test_wrong_requests_are_refused_with_their_cause(self) -> None:
         wait_until(self.server.leader, "the server leads")
         stop = {"JobID": "web", "Action": "stop"}
