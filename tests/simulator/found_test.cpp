@@ -88,6 +88,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"watched-csi-plugin", "job gen-storage: 1 allocation stopped"},
         Found{"topology-with-unknown", "GET /v1/nodes/topology"},
         Found{"empty-node-returns-during-drain", "client-1 is back"},
+        Found{"follow-up-behind-node-update", "the container engine of client-2 starts again"},
         Found{"failed-on-ineligible-node", "make client-1 ineligible"},
         Found{"update-behind-failed-instances",
               "deployment of gen-1, version 2: Deployment is running; a: 3 of 7 healthy"},

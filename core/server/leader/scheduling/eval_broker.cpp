@@ -118,13 +118,19 @@ std::vector<model::Evaluation> EvalBroker::ack(Now now, const std::string& eval_
   });
   const std::string kept = *newest;
   if (const auto first = first_.find(job); first != first_.end()) first->second = kept;
+  std::vector<std::string> to_run{kept};
   for (const std::string& id : behind->second) {
     if (id == kept) continue;
+    // A follow-up must run. The newest one finds it still pending, and so leaves its allocations' next deadline to it.
+    if (known_.at(id).eval.wait_until.is_set()) {
+      to_run.push_back(id);
+      continue;
+    }
     pointless.push_back(known_.at(id).eval);
     known_.erase(id);
   }
   waiting_.erase(behind);
-  make_ready_or_wait(known_.at(kept).eval);
+  for (const std::string& id : to_run) make_ready_or_wait(known_.at(id).eval);
   return pointless;
 }
 
