@@ -89,6 +89,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"topology-with-unknown", "GET /v1/nodes/topology"},
         Found{"empty-node-returns-during-drain", "client-1 is back"},
         Found{"follow-up-behind-node-update", "the container engine of client-2 starts again"},
+        Found{"pending-on-disconnected-node", "job gen-2: cannot place 1 allocation"},
         Found{"failed-on-ineligible-node", "make client-1 ineligible"},
         Found{"update-behind-failed-instances",
               "deployment of gen-1, version 2: Deployment is running; a: 3 of 7 healthy"},

@@ -32,6 +32,21 @@ bool has_missed_own_change(const state::State& state, const model::Evaluation& e
       });
 }
 
+// A plan marks a pending allocation on a disconnected node as unknown if no replacement fits. Only the next run applies
+// the `disconnect` block to it, and sets its timeout.
+bool has_missed_disconnect(const state::State& state, const model::Evaluation& eval) {
+  const auto totals = state.job_summary(eval.namespace_, eval.job_id);
+  if (totals == nullptr ||
+      std::ranges::all_of(totals->summary, [](const auto& one) { return one.second.unknown == 0; }))
+    return false;
+  return std::ranges::any_of(
+      allocs_of(state, state::job_key(eval.namespace_, eval.job_id)), [&](const model::Allocation* alloc) {
+        const auto node = alloc->modify_index > eval.snapshot_index ? state.node(alloc->node_id) : nullptr;
+        return node != nullptr && node->status == model::NodeStatus::disconnected &&
+               alloc->client_status == model::ClientStatus::unknown && alloc->followup_eval_id.empty();
+      });
+}
+
 }  // namespace
 
 BlockedEvals::Blocked Scheduling::block(const state::Ref<model::Evaluation>& eval) {
@@ -43,7 +58,7 @@ BlockedEvals::Blocked Scheduling::block(const state::Ref<model::Evaluation>& eva
     earlier = blocked_.untrack(eval->namespace_, eval->job_id);
   if (earlier != nullptr && earlier->id != eval->id) out.duplicate = earlier;
   if (!out.run_now && eval->triggered_by != model::EvalTrigger::max_plan_attempts &&
-      has_missed_own_change(leader_.state(), *eval))
+      (has_missed_own_change(leader_.state(), *eval) || has_missed_disconnect(leader_.state(), *eval)))
     out.run_now = blocked_.untrack(eval->namespace_, eval->job_id);
   return out;
 }
