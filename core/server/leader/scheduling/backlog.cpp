@@ -60,6 +60,8 @@ std::optional<Backlog::Place> Backlog::place_of(const state::State& state, const
   needs.add(describe::hash_of(job->datacenters));
   needs.add(describe::hash_of(job->constraints));
   const bool preempts = state.scheduler_config().preemption_config.batch_scheduler_enabled;
+  // It may have been planned without preemption, and a line follows only capacity.
+  if (is_blocked && preempts && eval.snapshot_index < state.scheduler_config().modify_index) return std::nullopt;
   for (const model::TaskGroup& group : job->task_groups) {
     if (is_blocked ? !failures->failed_tg_allocs.contains(group.name) : group.count == 0) continue;
     add_needs(needs, *job, group);
