@@ -91,6 +91,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"follow-up-behind-node-update", "the container engine of client-2 starts again"},
         Found{"pending-on-disconnected-node", "job gen-2: cannot place 1 allocation"},
         Found{"preemption-turned-on-during-plan", "turn preemption on"},
+        Found{"new-version-during-paused-handover", "Deployment is paused"},
         Found{"failed-on-ineligible-node", "make client-1 ineligible"},
         Found{"update-behind-failed-instances",
               "deployment of gen-1, version 2: Deployment is running; a: 3 of 7 healthy"},

@@ -56,7 +56,11 @@ Decision HandoverWatch::decide(Now now, const std::string& key, Memory& /*memory
       // The scheduler may disagree, for example if the clock is set back. It waits for an unreachable node on purpose.
       const bool repeats = node != nullptr && node->status == model::NodeStatus::ready;
       const WallTime since = repeats ? std::max(*time, now.wall + -longest_wait) : *time;
-      is_due = evaluated_index(state(), *job, since) < std::max(old->modify_index, next->modify_index);
+      // The plan that cancels a paused deployment has still waited for it.
+      const auto deployment = state().deployment(next->deployment_id);
+      const bool is_cancelled = deployment != nullptr && deployment->status == model::DeploymentStatus::cancelled;
+      is_due = evaluated_index(state(), *job, since) <
+               std::max({old->modify_index, next->modify_index, is_cancelled ? deployment->modify_index : 0});
       if (repeats) out.again = now.instant + longest_wait;
     }
   }
