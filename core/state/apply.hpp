@@ -27,8 +27,9 @@ class Apply {
   void keep_history() { keeps_history_ = true; }
   /// Call as well to record dispatches. The commands of the other topics have an author only from that level on.
   void keep_full_history() { keeps_full_history_ = true; }
-  /// Call before run() from level 6 on, so that a plan cannot overwrite an allocation's DesiredTransition.
-  void keep_transitions() { keeps_transitions_ = true; }
+  /// Call before run() from level 6 on, so that a command cannot undo what was written after its author's snapshot. A
+  /// plan then keeps an allocation's DesiredTransition, and a collection keeps an evaluation that is blocked again.
+  void keep_later_writes() { keeps_later_writes_ = true; }
   /// As given, or later: a restored state may be of a longer log.
   std::uint64_t index() const { return index_; }
 
@@ -247,7 +248,7 @@ class Apply {
   CommandAuthor author_;
   bool keeps_history_ = false;
   bool keeps_full_history_ = false;
-  bool keeps_transitions_ = false;
+  bool keeps_later_writes_ = false;
   std::uint64_t recorded_ = 0;  // history entries of this command
   Applied applied_;
   // Jobs whose allocations or evaluations changed, and whether one of the latter was removed.

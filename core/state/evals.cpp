@@ -31,6 +31,8 @@ Apply::Error Apply::on(const DeleteEvals& command) {
     const auto* row = tables_.rows<Evals>().find(id);
     if (row == nullptr || is_revived(*row->value)) continue;
     const Ref<model::Evaluation> eval = row->value;
+    // It was cancelled while it ran, and its result has blocked it again.
+    if (keeps_later_writes_ && has_changed(*eval) && !eval->terminal()) continue;
     tables_.erase<Evals>(id);
     touch_table(Table::evals);
     touch(watch::eval(id));

@@ -139,7 +139,7 @@ void Apply::update_alloc_in_place(model::Allocation alloc, const model::Allocati
   if (alloc.alloc_states.size() <= before.alloc_states.size()) alloc.alloc_states = before.alloc_states;
   alloc.next_allocation = before.next_allocation;
   // The plan applier has copied it, but could not see the entries that were still on their way into the log.
-  if (keeps_transitions_) alloc.desired_transition = before.desired_transition;
+  if (keeps_later_writes_) alloc.desired_transition = before.desired_transition;
   if (alloc.deployment_id == before.deployment_id) alloc.deployment_status = before.deployment_status;
   if (wanted == model::ClientStatus::lost || wanted == model::ClientStatus::unknown)
     set_client_status(alloc, wanted, describe::text_of(wanted), time_);

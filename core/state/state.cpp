@@ -18,7 +18,7 @@ auto visit_row(const State::Visit<T>& visit) {
   return [&visit](const auto& row) { return visit(row.value); };
 }
 
-constexpr std::uint32_t level_of_kept_transitions = 6;
+constexpr std::uint32_t level_of_later_writes = 6;
 
 }  // namespace
 
@@ -30,7 +30,7 @@ Applied State::apply(std::uint64_t log_index, const Command& command) {
   Apply apply(tables_, index_);
   if (keeps_history()) apply.keep_history();
   if (keeps_full_history()) apply.keep_full_history();
-  if (level_.level >= level_of_kept_transitions) apply.keep_transitions();
+  if (level_.level >= level_of_later_writes) apply.keep_later_writes();
   Applied applied = apply.run(command);
   cooling_.after(applied.touched, log_index, tables_);
   ahead_ += apply.index() - index_;

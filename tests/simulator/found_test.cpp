@@ -92,6 +92,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"pending-on-disconnected-node", "job gen-2: cannot place 1 allocation"},
         Found{"preemption-turned-on-during-plan", "turn preemption on"},
         Found{"new-version-during-paused-handover", "Deployment is paused"},
+        Found{"blocked-again-before-collection", "(queued-allocs): canceled"},
         Found{"failed-on-ineligible-node", "make client-1 ineligible"},
         Found{"update-behind-failed-instances",
               "deployment of gen-1, version 2: Deployment is running; a: 3 of 7 healthy"},

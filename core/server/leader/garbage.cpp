@@ -18,6 +18,7 @@ namespace core::server {
 namespace {
 
 constexpr Duration crash_retention = 72h;  // a weekend
+constexpr std::uint32_t level_of_kept_evals = 6;
 
 /// Returns the cutoff time for objects of this age.
 WallTime before(WallTime now, Duration age) { return WallTime{now.unix_ns - age.count()}; }
@@ -257,6 +258,8 @@ state::DeleteEvals garbage_of(const state::State& state, WallTime now, const Gar
   state::DeleteEvals out = Collector(state, now, config).run();
   out.time = now;
   if (!out.alloc_ids.empty()) out.chosen_at_index = state.index();
+  // Below that level the index protects no evaluation, and could only prevent a downgrade.
+  if (!out.eval_ids.empty() && state.level().level >= level_of_kept_evals) out.chosen_at_index = state.index();
   return out;
 }
 

@@ -30,7 +30,7 @@ LoneLeader::LoneLeader(Agenda& agenda, server::Config config, core::Rng rng, cor
       chances_{rng_.fork(), rng_.fork(), rng_.fork()},
       slowness_(slowness),
       on_applied_(std::move(applied)) {
-  state_.raise_level({state::level_of_history, ""});
+  state_.raise_level({state::level_of_full_history, ""});
   begin();
 }
 
