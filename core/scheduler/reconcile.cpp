@@ -29,8 +29,10 @@ std::map<std::string_view, Allocs> allocs_by_group(const state::State& snapshot,
   snapshot.allocs_of_job(eval.namespace_, eval.job_id, [&](const state::Ref<Allocation>& alloc) {
     by_group[alloc->task_group].push_back(alloc.get());
     if (alloc->server_terminal() && !alloc->client_terminal() && is_node_gone(snapshot, *alloc)) {
-      const bool drained = stop_reason(*alloc) == StopReason::drained;  // is_work_done() needs it
-      out.stops.push_back({alloc.get(), drained ? node_tainted : lost_with_node, ClientStatus::lost});
+      // Any other reason must stay: `node_lost` would mean that its instance is still wanted, or its work not done.
+      const StopReason reason = stop_reason(*alloc);
+      const bool is_wanted = reason == StopReason::migration || reason == StopReason::other;
+      out.stops.push_back({alloc.get(), is_wanted ? lost_with_node : description_of(reason), ClientStatus::lost});
     }
     return true;
   });
