@@ -275,7 +275,8 @@ bool Roster::permits(const model::Allocation& alloc) {
     // A version that was never found healthy must still be replaceable.
     if (condition == unproven) left += unproven_;
     if (condition == leaving) ++left;
-  } else if (condition == unreachable && given_up_ > 0) {
+  } else if ((condition == unreachable && given_up_ > 0) ||
+             (condition != flapping && instances().at(alloc.id).is_extra)) {
     ++left;  // it is not among those that serve
   }
   if (left >= floor_for(alloc) || (condition > unreachable && starts_first(alloc))) return true;
