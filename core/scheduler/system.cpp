@@ -55,11 +55,13 @@ class SystemGroupPass {
   }
 
  private:
-  /// A version has one deployment. Nodes that have missed it get the version without another.
+  /// Nodes that have missed a version's deployment get the version without another, unless that one was cancelled
+  /// because it had lost all its nodes. The version is then still untried.
   bool needs_deployment(const model::Deployment* deployment) const {
-    if (!rollout_.governs(group_) || (deployment != nullptr && !deployment->active())) return false;
+    const bool is_untried = deployment != nullptr && deployment->status == model::DeploymentStatus::cancelled;
+    if (!rollout_.governs(group_) || (deployment != nullptr && !deployment->active() && !is_untried)) return false;
     const bool changes = !found_.outdated.empty() || !found_.in_place.empty();
-    return !found_.has_run() || (changes && !job_.stable);  // stable: its deployment has been collected
+    return !found_.has_run() || (changes && (is_untried || !job_.stable));  // stable: its deployment has been collected
   }
 
   void take_stock() {

@@ -95,6 +95,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"blocked-again-before-collection", "(queued-allocs): canceled"},
         Found{"surplus-lost-with-its-node", "stop, lost, healthy (alloc not needed due to job update)"},
         Found{"canary-drained-beside-missing-instance", "1 allocation placed (1 replacement), 1 allocation stopped"},
+        Found{"node-back-after-cancelled-deployment", "Cancelled because no node can run the job"},
         Found{"failed-on-ineligible-node", "make client-1 ineligible"},
         Found{"update-behind-failed-instances",
               "deployment of gen-1, version 2: Deployment is running; a: 3 of 7 healthy"},
