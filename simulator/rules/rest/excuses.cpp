@@ -52,12 +52,18 @@ bool only_resizes_deployment(const state::State& state, const model::Plan& plan)
 bool only_updates_halted(const state::State& state, const model::Plan& plan) {
   if (plan.job == nullptr || plan.placements.empty() || !plan.stops.empty()) return false;
   const auto deployment = state.latest_deployment(plan.job->namespace_, plan.job->id);
-  const auto is_in_place = [](const model::Allocation& alloc) {
-    return alloc.create_index != 0 && alloc.job == nullptr;
+  if (deployment == nullptr) return false;
+  const bool is_halted =
+      deployment->status == model::DeploymentStatus::failed || deployment->status == model::DeploymentStatus::paused;
+  // A repair before the promotion gets the old version too, and the promotion evaluates the job.
+  const auto awaits_promotion = [&](const model::Allocation& alloc) {
+    const auto group = deployment->task_groups.find(alloc.task_group);
+    return deployment->active() && alloc.create_index >= deployment->create_index &&
+           group != deployment->task_groups.end() && group->second.desired_canaries > 0 && !group->second.promoted;
   };
-  return deployment != nullptr && std::ranges::all_of(plan.placements, is_in_place) &&
-         (deployment->status == model::DeploymentStatus::failed ||
-          deployment->status == model::DeploymentStatus::paused);
+  return std::ranges::all_of(plan.placements, [&](const model::Allocation& alloc) {
+    return alloc.create_index != 0 && alloc.job == nullptr && (is_halted || awaits_promotion(alloc));
+  });
 }
 
 // An old allocation that has fallen ill may leave room for one more replacement beside those under way.
@@ -107,7 +113,13 @@ void Deletions::committed(const state::Command& command, const state::State& bef
     for (const model::Evaluation& eval : update->evals)
       if (const auto lost = lost_.find(state::job_key(eval.namespace_, eval.job_id));
           lost != lost_.end() && eval.snapshot_index > lost->second.index)
-        lost_.erase(lost);
+        lost->second = {};
+  // The snapshot may have been saved between a deletion and the job's next evaluation.
+  if (const auto* const restore = core::base::get_if<state::RestoreSnapshot>(&command); restore && restore->last)
+    for (auto& [key, lost] : lost_) {
+      lost.index = before.index();
+      lost.last_allocation = true;
+    }
   const auto* const deletion = core::base::get_if<state::DeleteEvals>(&command);
   if (deletion == nullptr) return;
   const auto loss_of = [&](const auto& row) -> Lost& {
@@ -121,7 +133,7 @@ void Deletions::committed(const state::Command& command, const state::State& bef
       loss_of(eval).due_evaluation |= !eval->terminal();
     }
   for (const std::string& id : deletion->alloc_ids)
-    if (const auto alloc = before.alloc(id); alloc != nullptr && alloc->next_allocation.empty())
+    if (const auto alloc = before.alloc(id); alloc != nullptr && before.alloc(alloc->next_allocation) == nullptr)
       loss_of(alloc).last_allocation = true;
 }
 

@@ -7,6 +7,7 @@
 #include "core/api/overview/waits.hpp"
 #include "core/model/serving.hpp"
 #include "core/scheduler/disconnect.hpp"
+#include "core/scheduler/reschedule.hpp"
 #include "core/scheduler/scheduler.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 #include "core/state/arrivals.hpp"
@@ -28,6 +29,9 @@ core::WallTime end_of_delays(const state::State& state, const scheduler::AllocLi
     const auto since = scheduler::away_since(*alloc);
     const auto timeout = scheduler::lost_after(group);
     if (follow_up == nullptr) continue;
+    // The follow-up is for `lost_after` if that is shorter than the delay.
+    if (since && !alloc->terminal() && alloc->next_allocation.empty() && scheduler::replaces_the_away(group))
+      wall = std::max(wall, scheduler::next_attempt(*alloc, *since).value_or(wall));
     // A follow-up can be early, so the client gets its whole time to stop once more.
     if (const auto stop_time = scheduler::client_stop_time(group); stop_time && !alloc->terminal())
       wall = std::max(wall, follow_up->wait_until + *stop_time);
