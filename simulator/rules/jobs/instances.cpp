@@ -194,6 +194,8 @@ class Instances final : public Promise {
       const bool is_silent =
           node == nullptr || node->status == model::NodeStatus::down || node->status == model::NodeStatus::disconnected;
       if (is_silent ? is_left_alone(moment, group, *alloc) : !is_migrating(*alloc)) continue;
+      // A stand-in is never replaced. It keeps serving until a lower instance does, or the drain's deadline passes.
+      if (!is_silent && alloc->index() >= allowed_count(moment.state, group)) continue;
       if (node != nullptr && node->status == model::NodeStatus::disconnected && !has_first_attempt(moment, *alloc))
         continue;
       const char* const why = is_silent ? "is on an unresponsive node" : "is marked for migration";
