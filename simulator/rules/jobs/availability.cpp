@@ -106,19 +106,32 @@ class Availability final : public Promise {
     return next != nullptr && !next->handover->overlaps();
   }
 
-  static Wrong judge_promotion(const Change& change, const model::Allocation& before, const model::Allocation& after) {
-    if (!is_canary(before) || is_canary(after) || before.deployment_id != after.deployment_id ||
-        !updates_heed_checks(spec_of(after)))
-      return std::nullopt;
+  static bool is_promoted(const model::Allocation& before, const model::Allocation& after) {
+    return is_canary(before) && !is_canary(after) && before.deployment_id == after.deployment_id;
+  }
+
+  static bool is_fit_for_promotion(const Change& change, const model::Allocation& canary) {
     const auto passes = [&](const State& state) {
-      const Alloc then = state.alloc(after.id);
+      const Alloc then = state.alloc(canary.id);
       return then != nullptr && health_of(*then) == true && (passes_checks(*then) || is_flapping(*then));
     };
     const bool is_long_known =
-        !passes(change.before) && change.hosts != nullptr && change.hosts->serves(after) == false;
-    return !is_long_known && change.was_right(passes)
-               ? Wrong()
-               : fmt::format("the canary {} is promoted while its checks fail", title_of(after));
+        !passes(change.before) && change.hosts != nullptr && change.hosts->serves(canary) == false;
+    return !is_long_known && change.was_right(passes);
+  }
+
+  // A system job has a spare canary if one returns with its node, after another has taken its place.
+  static Wrong judge_promotion(const Change& change, const model::Allocation& before, const model::Allocation& after) {
+    if (!is_promoted(before, after) || !updates_heed_checks(spec_of(after)) || is_fit_for_promotion(change, after))
+      return std::nullopt;
+    const auto fit = std::ranges::count_if(change.allocs, [&](const Edit<model::Allocation>& one) {
+      return one.before != nullptr && one.after != nullptr && one.after->task_group == after.task_group &&
+             is_promoted(*one.before, *one.after) && is_fit_for_promotion(change, *one.after);
+    });
+    const auto deployment = change.after.deployment(after.deployment_id);
+    if (deployment != nullptr && fit >= std::max(1, deployment->task_groups.at(after.task_group).desired_canaries))
+      return std::nullopt;
+    return fmt::format("the canary {} is promoted while its checks fail", title_of(after));
   }
 
   Floor floor_of(const Change& change, const State& state, const Group& group, Cause cause,
