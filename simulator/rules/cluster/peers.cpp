@@ -52,6 +52,7 @@ class Peers final : public Rule {
     const std::size_t needed = is_shrinking ? config->min_quorum : voters_to_keep(*config);
     for (const auto& peer : before.servers)
       if (!peers_.contains(peer.id) && status_of(sight.node, peer.id) == MemberStatus::failed &&
+          !excused("a server with a new ID has its address", is_displaced(sight.node, peer)) &&
           judged(!config->cleanup_dead_servers || (before.is_voter(peer.id) && peers_.voters() < needed)) &&
           !past_.is_requested("/v1/operator/raft/peer") &&
           !past_.is_requested("/v1/cluster/member/" + cluster_.name(nodes_[peer.id])))
@@ -90,6 +91,18 @@ class Peers final : public Rule {
   }
 
  private:
+  // The peer's log is then lost, so it goes at once. If the new server has another name, gossip still lists the old
+  // one.
+  bool is_displaced(NodeId observer, const core::raft::Server& peer) const {
+    for (const core::gossip::Member& member : cluster_.server(observer)->gossip()->members()) {
+      const auto& tags = member.tags();
+      if (member.status == MemberStatus::alive && tags.contains("id") && tags.at("id") != peer.id &&
+          tags.contains("port") && peer.address == member.address().ip_text() + ":" + tags.at("port"))
+        return true;
+    }
+    return false;
+  }
+
   MemberStatus status_of(NodeId observer, const std::string& id) const {
     for (const core::gossip::Member& member : cluster_.server(observer)->gossip()->members())
       if (member.tags().contains("id") && member.tags().at("id") == id) return member.status;
