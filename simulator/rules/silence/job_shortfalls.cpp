@@ -8,6 +8,7 @@
 #include "core/model/event_reason.hpp"
 #include "core/model/one_off.hpp"
 #include "core/state/arrivals.hpp"
+#include "core/state/gates.hpp"
 #include "simulator/rules/jobs/rows.hpp"
 #include "simulator/rules/silence/shortfall.hpp"
 #include "simulator/rules/tasks/service_facts.hpp"
@@ -67,6 +68,7 @@ class JobLook {
     out_.jobs = names_of_job(state_, job_);
     out_.milestones.push_back(fmt::format("version {}", job_.job_modify_index));
     if (gate != nullptr) note_wait(*gate);
+    if (instances_.empty() && waits_with_slot()) allow_time_in_line();
     for (const Instance& one : instances_) note_progress(one);
     return std::move(out_);
   }
@@ -186,10 +188,26 @@ class JobLook {
     out_.allowances.push_back({"a new instance has to stay healthy for a time", at_most(time) + time_of_checks(group)});
   }
 
+  // Whether the job is a child of a parent with `max_concurrent`, and batch work may be in its way.
+  bool waits_with_slot() const {
+    const auto parent = state_.job(job_.namespace_, job_.parent_id);
+    if (parent == nullptr || core::state::max_concurrent_of(*parent) == 0) return false;
+    bool has_batch_work = false;
+    state_.allocs("", [&](const promises::Alloc& alloc) {
+      has_batch_work = !alloc->client_terminal() && alloc->job != nullptr && promises::is_batch(*alloc->job);
+      return !has_batch_work;
+    });
+    return has_batch_work;
+  }
+
+  void allow_time_in_line() {
+    out_.allowances.push_back({"the job is first in line, and waits for other batch work", time_in_line});
+  }
+
   void note_wait(const model::JobGate& gate) {
     out_.milestones.push_back(fmt::format("gate {} {}", gate.create_index, static_cast<int>(gate.stage)));
     if (gate.stage == model::GateStage::placing)
-      out_.allowances.push_back({"the job is first in line, and waits for other batch work", time_in_line});
+      allow_time_in_line();
     else if (gate.blocks() && gate.waits())
       out_.waived = "the job waits for its turn, as its file asks";
   }
