@@ -13,7 +13,7 @@ target_sources(core_scheduler
     device_matching.hpp device_requests.hpp device_rule.hpp
     balance.hpp fit_outlook.hpp movable.hpp rebalance.hpp
     applier.hpp attempt.hpp capacity.hpp cluster.hpp constraint.hpp disconnect.hpp distinct.hpp exclusions.hpp feasibility.hpp holdings.hpp
-    job_diff.hpp pass.hpp preemption.hpp property_use.hpp reconcile.hpp reschedule.hpp rollout.hpp scheduler.hpp selector.hpp spread.hpp
+    job_diff.hpp pass.hpp pool_settings.hpp preemption.hpp property_use.hpp reconcile.hpp reschedule.hpp rollout.hpp scheduler.hpp selector.hpp spread.hpp
     batch_work.hpp canaries.hpp claims.hpp follow_ups.hpp instances.hpp progress.hpp repair.hpp repair_versions.hpp update_rule.hpp updates.hpp
     handovers.hpp own_allocs.hpp pacing.hpp plan_checks.hpp roster.hpp roster_policy.hpp absences.hpp spread_moves.hpp
     in_service.hpp late_update.hpp metric_keys.hpp node_view.hpp system_survey.hpp version.hpp volumes.hpp

@@ -4,6 +4,7 @@
 
 #include "core/base/check.hpp"
 #include "core/describe/text.hpp"
+#include "core/scheduler/pool_settings.hpp"
 #include "core/scheduler/reschedule.hpp"
 
 namespace core::scheduler {
@@ -100,7 +101,11 @@ void Pass::switch_to(const model::Job& older) {
       cluster_->place_elsewhere(*snapshot_.node(alloc.node_id), alloc.id, group.name);
     cluster_->volumes().place(alloc.node_id, group, alloc.name);
   }
-  selector_.emplace(*cluster_, older, algorithm_, node_limit_, rng_);
+  Algorithm algorithm = algorithm_;
+  if (older.node_pool != job_.node_pool)
+    algorithm = settings_of_pool(snapshot_, older.node_pool).scheduler_algorithm == "spread" ? Algorithm::spread
+                                                                                             : Algorithm::binpack;
+  selector_.emplace(*cluster_, older, algorithm, node_limit_, rng_);
 }
 
 void Pass::place(Selector& selector, const Choice& choice, const Missing& missing) {
@@ -115,7 +120,11 @@ void Pass::place(Selector& selector, const Choice& choice, const Missing& missin
   alloc.job_id = job_.id;
   alloc.task_group = missing.group->name;
   alloc.allocated_resources = choice.resources;
-  if (!memory_oversubscription_)
+  const bool is_in_other_pool = missing.older != nullptr && missing.older->node_pool != job_.node_pool;
+  const bool oversubscribes =
+      is_in_other_pool ? settings_of_pool(snapshot_, missing.older->node_pool).memory_oversubscription_enabled
+                       : memory_oversubscription_;
+  if (!oversubscribes)
     for (auto& [name, task] : alloc.allocated_resources.tasks) task.memory.memory_max_mb = 0;
   alloc.metrics = model::CompactPointer(selector.metrics());
   alloc.job = missing.older;

@@ -1,20 +1,12 @@
 #include "core/server/requests/dry_run.hpp"
 
+#include "core/scheduler/pool_settings.hpp"
 #include "core/server/leader/scheduling/evaluations.hpp"
 
 namespace core::server {
 
 model::SchedulerConfig settings_of_pool(const state::State& state, std::string_view node_pool) {
-  model::SchedulerConfig wanted = state.scheduler_config();
-  // Only stored pools have settings. Avoid State::node_pool, which scans all nodes for implicit pools.
-  const auto pool = state.row<state::NodePools>(model::pool_named(node_pool));
-  if (pool != nullptr && pool->scheduler_configuration) {
-    const model::NodePoolSchedulerConfig& own = *pool->scheduler_configuration;
-    if (!own.scheduler_algorithm.empty()) wanted.scheduler_algorithm = own.scheduler_algorithm;
-    wanted.memory_oversubscription_enabled =
-        own.memory_oversubscription_enabled.value_or(wanted.memory_oversubscription_enabled);
-  }
-  return wanted;
+  return scheduler::settings_of_pool(state, node_pool);
 }
 
 scheduler::Config scheduler_config_for(const state::State& state, const model::Evaluation& eval, bool deployments) {
