@@ -70,8 +70,12 @@ bool only_updates_halted(const state::State& state, const model::Plan& plan) {
 bool awaits_verdict(const state::State& state, const model::Job& job, const model::Plan& plan) {
   const auto deployment = state.latest_deployment(job.namespace_, job.id);
   const auto is_old = [&](const model::Allocation& alloc) { return core::scheduler::is_older(alloc, job); };
-  if (deployment == nullptr || deployment->status != model::DeploymentStatus::running || plan.stops.empty() ||
-      plan.stops.size() != plan.placements.size() || !stops_only(state, plan, is_old))
+  const auto handovers = std::ranges::count_if(plan.placements, [&](const model::Allocation& placed) {
+    return placed.create_index == 0 && placed.handover && !placed.handover->migrates &&
+           is_old(*state.alloc(placed.handover->from));
+  });
+  if (deployment == nullptr || deployment->status != model::DeploymentStatus::running || plan.placements.empty() ||
+      std::ssize(plan.stops) + handovers != std::ssize(plan.placements) || !stops_only(state, plan, is_old))
     return false;
   bool awaits = false;
   state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
