@@ -22,6 +22,7 @@ struct ServiceHistory : WebJob {
   int instances = 0;      // at the last check, with stand-ins, which also stay until a promotion
   int highest_index = 0;  // that any version or its canaries could have
   int disconnect_kind = below(4);
+  std::set<std::string> stopped_for_update;
 
   ServiceHistory() {
     world.add_nodes(nodes);
@@ -129,10 +130,10 @@ struct ServiceHistory : WebJob {
       if (alloc->client_status == ClientStatus::unknown && alloc->index() < allowed_count) held.insert(alloc->index());
     instances = static_cast<int>(held.size());
     RC_ASSERT(std::ssize(canaries) <= group().update->canary);
-    if (!unpromoted) return;
-    // Before the promotion, no allocation is stopped for the update.
+    // Before the promotion, no allocation is stopped for the update. One that was stopped earlier may become lost.
     for (const Alloc& alloc : world.allocs("web"))
-      if (alloc->desired_description == "alloc is being updated due to job update")
+      if (alloc->desired_description == "alloc is being updated due to job update" &&
+          stopped_for_update.insert(alloc->id).second && unpromoted)
         RC_ASSERT(alloc->alloc_modify_index < deployment().create_index);
   }
 
