@@ -142,7 +142,8 @@ class Play final : private promises::Hosts {
     if (mix_.has("stalls")) stall_ = choices.stream("focus", "stall").below(generated::stall_count());
     const bool has_fixed_jobs = std::ranges::any_of(std::array{"stalls", "tight_fits", "crowding", "waiting"},
                                                     [&](const char* one) { return mix_.has(one); });
-    if (!has_fixed_jobs && choices.stream("focus", "chores").below(2) == 1) mix_.with.emplace_back("chores");
+    const bool allows_chores = !has_fixed_jobs && std::ranges::count(mix_.without, "chores") == 0;
+    if (allows_chores && choices.stream("focus", "chores").below(2) == 1) mix_.with.emplace_back("chores");
     for (std::size_t i = 0; i < setup_.nodes; ++i) {
       core::model::Node node = plain_node(i);
       if (setup_.nodes_differ) tell(fmt::format("{}: {}", node.name, vary(node, rng_)));

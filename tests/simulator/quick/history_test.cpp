@@ -75,7 +75,7 @@ TEST(Histories, BatchWorkStaysDrainedIfTheDrainIsCancelledDuringItsPlan) {
 void expect_to_hold(std::uint64_t seed, std::string_view situation, bool with_devices = false) {
   io_sim::Choices choices(seed);
   generated::Mix mix;
-  mix.without = {"tight_fits"};  // that focus would replace the whole history
+  mix.without = {"tight_fits", "chores"};  // these would replace the whole history
   if (!with_devices) mix.without.emplace_back("devices");
   const Played played = play(choices, max_steps, mix, Telling::everything);
   EXPECT_FALSE(played.broken) << played.story;
