@@ -127,8 +127,9 @@ ALLOWED |= {"io-real/dns": [*ALLOWED["io-real"], "core/client/dns/standby.hpp"],
 # `nomad-sim serve` uses the daemon's HTTP server and web UI.
 ALLOWED |= {"simulator/tools/serve": [*FOR_THE_SIMULATOR, "io-real/net/http"],
             "simulator/main.cpp": ["agent/daemon/web_ui.hpp", "io-real/loop/memory.hpp"]}
-# CheckResult is what the API shows of a check.
-ALLOWED |= {"simulator/rules/tasks": [*FOR_RULES, "core/client/services/check.hpp"]}
+# CheckResult and Metadata are what the API shows. RECALL reads the format of a client's files.
+ALLOWED |= {"simulator/rules/tasks": [*FOR_RULES, "core/client/services/check.hpp", "core/client/node/metadata.hpp",
+                                      "core/client/stored.hpp", "core/wire/protobuf/protobuf.hpp"]}
 # SILENCE sends its request through the API's front door, and unpacks task events.
 ALLOWED |= {"simulator/rules/silence": [*FOR_RULES, "core/api/api.hpp", "core/api/allocs/task_events.hpp"]}
 ALLOWED |= {"simulator/rules/readers": [*FOR_RULES, "core/api/api.hpp"]}

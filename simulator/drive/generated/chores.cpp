@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "core/base/text.hpp"
+
 namespace simulator::generated {
 namespace {
 
@@ -215,7 +217,7 @@ json::object submission_of(json::object job) {
   json::object& first = job.at("TaskGroups").at(0).as_object();
   json::object& main = first.at("Tasks").at(0).as_object();
   const json::value* const build = main.at("Env").as_object().if_contains("BUILD");
-  const auto form = static_cast<std::size_t>(build != nullptr ? std::atoi(build->as_string().c_str()) : 0);
+  const std::size_t form = build != nullptr ? core::base::parse_number<std::size_t>(build->as_string()).value_or(0) : 0;
   if (form % 4 == 1 && first.contains("RestartPolicy")) main["RestartPolicy"] = json::object{{"Delay", 2'000'000'000}};
   if (form % 2 == 1) {
     move_to_job(job, "Update", "Update", {"MaxParallel", "MinHealthyTime", "HealthyDeadline", "ProgressDeadline"});

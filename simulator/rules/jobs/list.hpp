@@ -15,6 +15,7 @@ MakePromise make_placement, make_preemption, make_instances, make_stops, make_up
     make_task_events, make_holds, make_early_starts, make_limits, make_admissions, make_interruptions, make_cores,
     make_csi_claims, make_sticky_volumes, make_scale_in, make_victims, make_new_nodes, make_availability, make_regions,
     make_arrivals, make_devices, make_derived, make_kept, make_run_order, make_slots, make_submissions, make_host_names,
-    make_true_history, make_row_laws, make_records, make_as_asked, make_timers, make_restart_attempts, make_service_tags;
+    make_true_history, make_row_laws, make_records, make_as_asked, make_timers, make_restart_attempts,
+    make_service_tags;
 
 }  // namespace simulator::promises

@@ -10,6 +10,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/describe/json.hpp"
+#include "core/describe/loose_json.hpp"
 #include "core/model/one_off.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/row_changes.hpp"
@@ -70,25 +71,22 @@ json::object with_defaults(json::object job) {
 }
 
 // Returns the path of the first value that `stored` does not have. The servers may add members and append to lists.
-Wrong first_missing(const json::value& wanted, const json::value* stored) {
+Wrong first_missing(const json::value& wanted, core::describe::LooseJson stored) {
   if (const json::object* const members = wanted.if_object()) {
     for (const auto& [key, value] : *members)
-      if (Wrong path =
-              first_missing(value, stored && stored->is_object() ? stored->get_object().if_contains(key) : nullptr))
-        return fmt::format(".{}{}", std::string_view(key), *path);
+      if (Wrong path = first_missing(value, stored[key])) return fmt::format(".{}{}", std::string_view(key), *path);
     return std::nullopt;
   }
   if (const json::array* const items = wanted.if_array()) {
     for (std::size_t i = 0; i < items->size(); ++i)
-      if (Wrong path =
-              first_missing((*items)[i], stored && stored->is_array() ? stored->get_array().if_contains(i) : nullptr))
+      if (Wrong path = first_missing((*items)[i], stored.at(fmt::format("/{}", i))))
         return fmt::format("[{}]{}", i, *path);
     return std::nullopt;
   }
-  const bool is_absent = stored == nullptr || stored->is_null();
-  if (is_absent ? wanted.is_null() || wanted == false || wanted == 0 || wanted == "" : wanted == *stored)
+  const bool is_absent = stored.value().is_null();
+  if (is_absent ? wanted.is_null() || wanted == false || wanted == 0 || wanted == "" : wanted == stored.value())
     return std::nullopt;
-  return fmt::format(" = {}, not {}", is_absent ? "null" : json::serialize(*stored), json::serialize(wanted));
+  return fmt::format(" = {}, not {}", is_absent ? "null" : json::serialize(stored.value()), json::serialize(wanted));
 }
 
 class AsAsked final : public Promise {
@@ -124,7 +122,7 @@ class AsAsked final : public Promise {
     if (excused("a scaled version keeps its file", change.after.scaling_events(job.namespace_, job.id) != nullptr))
       for (json::value& group : wanted.at("TaskGroups").as_array()) group.as_object().erase("Count");
     const json::value stored = core::describe::to_json(job);
-    const Wrong path = first_missing(wanted, &stored);
+    const Wrong path = first_missing(wanted, core::describe::LooseJson(stored));
     return judged(path.has_value()) ? Wrong("is stored with Job" + *path) : Wrong();
   }
 
@@ -140,6 +138,7 @@ class AsAsked final : public Promise {
     if (const model::ScalingEvent* const event = new_scaling_event(change, after)) {
       model::TaskGroup& group = *std::ranges::find(wanted.task_groups, event->task_group, &model::TaskGroup::name);
       group.count = after.find_group(group.name)->count;
+      // Not our words: the generated operator's
       if (event->message.starts_with("sim_count ") && event->message != fmt::format("sim_count {}", *group.count))
         return "is scaled to another count than was asked for";
       if (group.scaling && (*group.count < group.scaling->min || *group.count > group.scaling->max))

@@ -81,12 +81,13 @@ class RestartAttempts final : public Promise {
       const bool restarts = event.type == "Restarting";
       if (restarts && ++number == count.restarts && event.time != count.last_restart) count.has_gap = true;
       if (excused("events are missing", count.has_gap)) return std::nullopt;
-      if (event.type == "Not Restarting" && event.restart_reason.starts_with(no_attempts_left))
-        return judge(count, event, policy);
+      // Not our words: Nomad's API
+      const bool is_exhausted = event.restart_reason.starts_with(no_attempts_left);
+      if (event.type == "Not Restarting" && is_exhausted) return judge(count, event, policy);
       if (!restarts || number <= count.restarts) continue;
       count.restarts = number;
       count.last_restart = event.time;
-      if (event.restart_reason != within_policy && !event.restart_reason.starts_with(no_attempts_left)) continue;
+      if (event.restart_reason != within_policy && !is_exhausted) continue;
       if (Wrong wrong = judge(count, event, policy)) return wrong;
       count = with_attempt(count, event, policy);
     }

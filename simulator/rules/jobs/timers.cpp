@@ -1,11 +1,11 @@
 // TIMERS: the leader's timers fire neither early nor never, also after an election: progress deadlines, delayed
 // evaluations, periodic launches and heartbeats. A deployment's deadline follows from its counters, which are exact.
 #include <algorithm>
-#include <cstdlib>
 #include <map>
 
 #include <fmt/format.h>
 
+#include "core/base/text.hpp"
 #include "simulator/rules/jobs/list.hpp"
 #include "simulator/rules/jobs/row_changes.hpp"
 
@@ -83,9 +83,12 @@ class LeaderTimers final : public Promise {
     constexpr WallTime new_year{1'767'225'600'000'000'000};
     const auto told = job.meta.find("sim_schedule");
     if (!job.is_periodic() || told == job.meta.end() || at < new_year || at > new_year + 25min) return std::nullopt;
-    char* rest = nullptr;
-    const std::chrono::seconds period(std::strtol(told->second.c_str(), &rest, 10));
-    return Schedule{period, std::chrono::seconds(std::strtol(rest, nullptr, 10))};
+    const std::string_view text = told->second;
+    const std::size_t plus = text.find('+');
+    const auto period = core::base::parse_number<int>(text.substr(0, plus));
+    const auto start = plus == std::string_view::npos ? 0 : core::base::parse_number<int>(text.substr(plus + 1));
+    if (!period || *period <= 0 || !start) return std::nullopt;
+    return Schedule{std::chrono::seconds(*period), std::chrono::seconds(*start)};
   }
 
   Wrong judge_launch(const Change& change, const Ref<model::PeriodicLaunch>& before,

@@ -1,11 +1,11 @@
 #include "simulator/rules/tasks/rendered.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 #include <string>
 
 #include <fmt/format.h>
 
+#include "core/base/text.hpp"
 #include "simulator/rules/checker.hpp"
 
 namespace simulator::checkers {
@@ -51,7 +51,7 @@ class Rendered final : public Rule {
     if (task == nullptr || std::ranges::count_if(task->templates, is_its) != 1) return std::nullopt;
     const core::model::Template& spec = *std::ranges::find_if(task->templates, is_its);
     const std::string perms = spec.perms.empty() ? "644" : spec.perms;
-    if (judged(write.mode != std::strtoul(perms.c_str(), nullptr, 8)))
+    if (judged(write.mode != core::base::parse_number<std::uint32_t>(perms, 8)))
       return fmt::format("has the mode {:o} instead of {}", write.mode, perms);
     if (write.uid != spec.uid || write.gid != spec.gid) return "has the wrong owner";
     const bool has_actions = spec.embedded_tmpl.contains(spec.left_delim.empty() ? "{{" : spec.left_delim);
