@@ -44,7 +44,8 @@ struct EventSubscriber : std::enable_shared_from_this<EventSubscriber> {
   }
 };
 
-void await_new_entry(Cluster& cluster, NodeId leader, core::raft::Index last, int looks, std::function<void()> then) {
+void await_new_entry(Cluster& cluster, NodeId leader, core::raft::Index last, int looks,
+                     const std::function<void()>& then) {
   const core::server::Server* const server = cluster.server(leader);
   if (looks == 0 || server == nullptr || server->raft() == nullptr || server->raft()->last_index() > last)
     return then();

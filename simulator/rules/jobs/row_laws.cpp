@@ -186,7 +186,8 @@ struct RowLaws final : Promise {
     const auto add_to = [&](Table table) {
       return [&sum = out[slot_of(table)]](const auto& row) { return sum += row->modify_index, true; };
     };
-    const State copy = state;  // it holds the cold rows that are read
+    // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): the copy holds the cold rows that are read
+    const State copy = state;
     copy.allocs("", add_to(Table::allocs));
     copy.jobs("*", "", add_to(Table::jobs));
     copy.nodes("", add_to(Table::nodes));

@@ -144,7 +144,7 @@ class ListQuery {
   std::string draw_filter() {
     const std::string_view field = draw_field();
     const char* const comparison = probe_.rng.chance(0.5) ? "==" : "!=";
-    const std::string one = fmt::format(R"({} {} "{}")", field, comparison, literal_of(at(draw_row(), field)));
+    std::string one = fmt::format(R"({} {} "{}")", field, comparison, literal_of(at(draw_row(), field)));
     if (probe_.rng.chance(0.7)) return one;
     const char* const connective = probe_.rng.chance(0.5) ? "and" : "or";
     return fmt::format("{} {} ({})", one, connective, draw_filter());

@@ -188,7 +188,7 @@ class OrderedTask {
   }
 
   // A driver keeps the order that it got before the image was pulled.
-  Wrong unless_updated(Wrong wrong) const {
+  Wrong unless_updated(const Wrong& wrong) const {
     const bool is_updated = alloc_.alloc_modify_index != alloc_.create_index;
     return wrong && excused("the allocation was updated", is_updated) ? std::nullopt : wrong;
   }
