@@ -68,7 +68,7 @@ void follow_events(Cluster& cluster, TrueTime from, TrueTime until, io_sim::Stre
   }
 }
 
-void during_forwarded_write(Cluster& cluster, std::size_t region, std::function<void()> then) {
+void during_forwarded_write(Cluster& cluster, std::size_t region, const std::function<void()>& then) {
   constexpr int max_looks = 100;
   const auto leader = cluster.leader(region);
   if (!leader) return then();
@@ -81,7 +81,7 @@ void during_forwarded_write(Cluster& cluster, std::size_t region, std::function<
                                  fmt::format("/v1/var/{}{}", readers::single_write_prefix, cluster.world().now().ns));
   write.body = R"({"Items":{"written":"once"}})";
   cluster.world().ask(others[last.value % others.size()], std::move(write), [](const auto& /*answer*/) {});
-  await_new_entry(cluster, *leader, last, max_looks, std::move(then));
+  await_new_entry(cluster, *leader, last, max_looks, then);
 }
 
 }  // namespace simulator

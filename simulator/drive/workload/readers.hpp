@@ -11,6 +11,6 @@ namespace simulator {
 void follow_events(Cluster& cluster, TrueTime from, TrueTime until, io_sim::Stream chance);
 
 /// Sends a write through another agent, and calls `then` when the leader has logged it but cannot have responded.
-void during_forwarded_write(Cluster& cluster, std::size_t region, std::function<void()> then);
+void during_forwarded_write(Cluster& cluster, std::size_t region, const std::function<void()>& then);
 
 }  // namespace simulator
