@@ -20,7 +20,8 @@ inline bool counts_as_failed(const model::Allocation& alloc) { return counts_as_
 /// The policy of the group as it was when the allocation was placed; nullptr when there is none.
 const model::ReschedulePolicy* reschedule_policy(const model::Allocation& alloc);
 
-/// When it failed, by the servers' clock: its last task's end, or else when the allocation last changed.
+/// When it failed, by the servers' clock: the end of its first failed task, or else of its last task, or its last
+/// change.
 WallTime failure_time(const model::Allocation& alloc);
 
 /// How long to wait after this failure, by the policy's delay function.
