@@ -106,7 +106,7 @@ class Patches(unittest.TestCase):
 
 
 class Hunts(unittest.TestCase):
-    """Checks the headers of the project's patches. A patch without a "Hunted in:" line fails to load."""
+    """Checks the project's patches. A patch without a "Hunted in:" line fails to load."""
 
     @classmethod
     def setUpClass(cls):
@@ -118,6 +118,11 @@ class Hunts(unittest.TestCase):
         named = re.compile(rf"({'|'.join(subjects)})/[A-Z]\d+(-[a-z0-9]+)+\.patch")
         paths = [str(path.relative_to(APPLY.parent)) for path in APPLY.parent.rglob("*.patch")]
         self.assertEqual([path for path in paths if not named.fullmatch(path)], [])
+
+    def test_each_applies_to_the_sources(self):
+        with tempfile.TemporaryDirectory() as out:
+            done = subprocess.run([sys.executable, APPLY, out, "--sources", ROOT], capture_output=True, text=True)
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
 
     def test_each_scenario_exists(self):
         self.assertEqual([(bug, hunt.scenario) for bug, hunt in self.hunts
