@@ -98,6 +98,8 @@ plugin "docker" {{
 """, local=True)
         node = self.dev.nodes()["dev"]["ID"]
         wait_until(lambda: self.dev.read(f"/v1/node/{node}")["Drivers"]["docker"]["Healthy"], "the driver is healthy")
+        # A dev agent registers before its CNI plugins have answered, and `job exec` does not wait for a placement.
+        wait_until(lambda: "plugins.cni.version.bridge" in self.dev.read(f"/v1/node/{node}")["Attributes"], "CNI is detected")
         self.assertEqual(self.dev.nomad("var", "put", "nomad/jobs/shop/web/server", "password=sesame")[0], 0)
 
     def test_a_port_is_reached_in_each_kind_of_network(self):
