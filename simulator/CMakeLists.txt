@@ -67,7 +67,7 @@ target_link_libraries(simulator
   PRIVATE agent_cli core_client core_gossip core_server core_wire_rpc core_wire_serf
     simulator_debug simulator_serve
     simulator_explore simulator_load simulator_page simulator_quick simulator_rehearse simulator_rest simulator_shards simulator_try
-    Boost::json Threads::Threads ZLIB::ZLIB PkgConfig::fyaml)
+    Boost::json Threads::Threads ZLIB::ZLIB PkgConfig::fyaml PkgConfig::re2)
 
 add_custom_target(simulator_build_id BYPRODUCTS ${CMAKE_CURRENT_BINARY_DIR}/build_id.cpp
   COMMAND ${CMAKE_COMMAND} -DSOURCE=${PROJECT_SOURCE_DIR} -DVERSION=${PROJECT_VERSION}

@@ -32,13 +32,19 @@ void describe(Keys<StopJob>& keys) {
 }
 void describe(Keys<OperatorCommand>& keys) {
   keys.named("the \"operator\" action")
-      .key("operator", &OperatorCommand::words, "runs a nomad CLI command, such as \"job stop -purge web\"")
+      .key("operator", &OperatorCommand::words,
+           "runs a nomad CLI command, such as \"job stop -purge web\"; \"for\" ends its streams")
       .required()
       .key("on", &OperatorCommand::on,
            "the agent to send the command to (default: any running server in the first region)")
       .key("exit", &OperatorCommand::exit, "expected exit code (default: 0, unless a fault interferes)")
       .key("may_fail", &OperatorCommand::may_fail, "accepts any exit code")
       .key("says", &OperatorCommand::says, "text that the output must contain; not checked after an allowed failure")
+      .key("omits", &OperatorCommand::omits, "text that it must not contain")
+      .key("matches", &OperatorCommand::matches, "regular expressions that it must match")
+      .key("keep", &OperatorCommand::keep,
+           "names the output, or the first match's group, for `${NAME}` in later commands")
+      .key("input", &OperatorCommand::input, "standard input")
       .key("show", &OperatorCommand::show, "prints the command's output in the event log of the run")
       .check(check_operator);
 }
@@ -156,6 +162,12 @@ void describe(Keys<Upgrade>& keys) {
       .key("level", &Upgrade::level, "the new release level, as in cluster.level; can also be a downgrade")
       .key("each", &Upgrade::each, "time between two agent restarts")
       .check(check_upgrade);
+}
+void describe(Keys<Reload>& keys) {
+  keys.named("the \"reload\" action")
+      .key("reload", &Reload::who, "sends these agents SIGHUP")
+      .required()
+      .key("config", &Reload::config, "the settings that change");
 }
 void describe(Keys<Leave>& keys) {
   keys.named("the \"leave\" action")

@@ -28,6 +28,7 @@ void describe(Keys<Pause>& keys);
 void describe(Keys<Resume>& keys);
 void describe(Keys<Slow>& keys);
 void describe(Keys<Upgrade>& keys);
+void describe(Keys<Reload>& keys);
 void describe(Keys<Leave>& keys);
 void describe(Keys<ForceLeave>& keys);
 void describe(Keys<Join>& keys);

@@ -51,7 +51,11 @@ struct OperatorCommand {
   Selectors on;               // empty: some server of the first region that is up
   std::optional<Count> exit;  // what it must exit with; without it: 0, unless faults came in its way
   bool may_fail = false;
-  std::string says;  // what it must print, if it succeeds
+  TextList says;  // what it must print, if it succeeds
+  TextList omits;
+  TextList matches;  // regular expressions
+  std::string keep;  // the name under which later commands find its output
+  std::string input;
   bool show = false;
   std::shared_ptr<const core::model::Job> job{};  // the job that it registers, if that is known before the run
 };
@@ -140,6 +144,11 @@ struct Upgrade {
   Settings config;
   std::optional<std::uint64_t> level;  // of the release that they are from now on; 0: today's
   Span each{Duration{5'000'000'000}, Duration{5'000'000'000}};
+};
+/// The agent reads its configuration again, as on SIGHUP.
+struct Reload {
+  Selectors who;
+  Settings config;
 };
 
 // --- hosts, and what they call ---
@@ -312,7 +321,8 @@ using Action =
                  DiskCorrupt, DiskTorn, SyncError, ReadError, Clone, RemoveData, ConsulAway, Drain, Intrude,
                  VaultTrouble, ExpensiveRequest, Reboot, EngineRestart, EngineHang, OutOfMemory, Backup, ServiceTrouble,
                  ConsulKey, FailChecks, LookUpService, RebalanceJobs, PluginFault, DeviceFault, DiskReadOnly, DiskHang,
-                 NoDescriptors, ForgetConnections, NewAddress, StopAgent, ClusterLeave, ClusterRecover, ClusterRestore>;
+                 NoDescriptors, ForgetConnections, NewAddress, StopAgent, ClusterLeave, ClusterRecover, ClusterRestore,
+                 Reload>;
 
 /// Calls `each(Selector&)` with everyone the action names.
 template <class Act, class Each>

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include "core/jobspec/jobspec.hpp"
 #include "simulator/drive/api/features.hpp"
@@ -79,7 +80,8 @@ constexpr std::array<std::string_view, std::variant_size_v<Action>> action_words
                                                                                  "stop_agent",
                                                                                  "cluster_leave",
                                                                                  "cluster_recover",
-                                                                                 "cluster_restore"};
+                                                                                 "cluster_restore",
+                                                                                 "reload"};
 static_assert(!action_words.back().empty());
 
 constexpr Duration least_interval{1'000'000};  // of "every": a run of what comes more often has no end
@@ -108,7 +110,7 @@ constexpr bool lasts =
     std::same_as<T, FailChecks> || std::same_as<T, ServiceTrouble> || std::same_as<T, PluginFault> ||
     std::same_as<T, DeviceFault> || std::same_as<T, DiskReadOnly> || std::same_as<T, DiskHang> ||
     std::same_as<T, NoDescriptors> || std::same_as<T, StopAgent> || std::same_as<T, ClusterLeave> ||
-    std::same_as<T, ClusterRestore>;
+    std::same_as<T, ClusterRestore> || std::same_as<T, OperatorCommand>;
 
 void check_for(const Action& action, const std::optional<Span>& span, const yaml::Value& value, Reading& reading) {
   const bool fits = core::base::visit([]<class T>(const T&) { return lasts<T>; }, action);
@@ -303,6 +305,11 @@ void check_operator(OperatorCommand& command, const yaml::Value& value, Reading&
   command.place = place;
   if (command.exit && command.may_fail)
     reading.fail(place_of(value, "may_fail"), "both may_fail and exit", "only one of them");
+  for (const std::string& pattern : command.matches.all)
+    if (const re2::RE2 compiled(pattern, re2::RE2::Quiet); !compiled.ok() && !pattern.contains("${"))
+      return reading.fail(place_of(value, "matches"), compiled.error(), "a regular expression");
+  // The CLI cannot check a command before its input and the kept values are known.
+  if (!command.input.empty() || command.words.contains("${")) return;
   std::string registration;
   const auto wrong = wrong_words(command.words, command.folder, *reading.texts, registration);
   if (wrong) return reading.fail(place, wrong->found, wrong->wanted, wrong->hint);

@@ -5,7 +5,10 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <re2/re2.h>
+#include <boost/algorithm/string/replace.hpp>
 
+#include "core/base/text.hpp"
 #include "simulator/drive/faults/director.hpp"
 #include "simulator/rules/judging.hpp"
 #include "simulator/rules/sound.hpp"
@@ -33,7 +36,7 @@ Symptoms failed_placement(const Cluster& cluster, NodeId node, const core::model
 
 }  // namespace
 
-void Director::act(const Doing&, const OperatorCommand& command) {
+void Director::act(const Doing& doing, const OperatorCommand& command) {
   Selector some;
   some.kind = Selector::Kind::random_servers;
   some.in = cluster_.regions().front();
@@ -46,11 +49,12 @@ void Director::act(const Doing&, const OperatorCommand& command) {
     typed.hindered = typed.hindered || !typed.leaders.back() || hindered(typed.at, *typed.leaders.back());
   }
   typed_.push_back(typed.when);
-  command_line_.run(command.words, command.folder, who.front(),
-                    [this, &command, typed](const CommandLine::Ended& ended) {
-                      typed_.erase(std::find(typed_.begin(), typed_.end(), typed.when));
-                      judge(command, typed, ended);
-                    });
+  CommandLine::Command line{with_kept_values(command.words), command.folder, with_kept_values(command.input)};
+  if (doing.lasts) line.streams_end = typed.when + draw(rng_, *doing.lasts);
+  command_line_.run(line, who.front(), [this, &command, typed](const CommandLine::Ended& ended) {
+    typed_.erase(std::find(typed_.begin(), typed_.end(), typed.when));
+    judge(command, typed, ended);
+  });
 }
 
 void Director::judge(const OperatorCommand& command, const Typed& typed, const CommandLine::Ended& ended) {
@@ -63,10 +67,7 @@ void Director::judge(const OperatorCommand& command, const Typed& typed, const C
       tell(fmt::format("  | {}", line));
       rest.remove_prefix(std::min(line.size() + 1, rest.size()));
     }
-  const bool is_judged = ended.exit == 0 || command.exit;
-  if (is_judged && !(ended.output + ended.errors).contains(command.says))
-    expectations_.fall(
-        fmt::format("{}: {}; the command did not print \"{}\"", scenario_.line_of(command.place), text, command.says));
+  if (ended.exit == 0 || command.exit) judge_output(command, ended, text);
   const auto exit = static_cast<std::uint64_t>(ended.exit);
   if (command.exit) {
     // If the scenario expects the command to fail but all faults have already ended, accept any exit code.
@@ -80,6 +81,32 @@ void Director::judge(const OperatorCommand& command, const Typed& typed, const C
     if (command.job)
       *failed_command_ += advice(scenario_, *command.job, failed_placement(cluster_, typed.at, *command.job));
   }
+}
+
+std::string Director::with_kept_values(std::string text) const {
+  for (const auto& [name, value] : kept_) boost::replace_all(text, name, value);
+  return text;
+}
+
+void Director::judge_output(const OperatorCommand& command, const CommandLine::Ended& ended,
+                            const std::string& summary) {
+  const std::string printed = ended.output + ended.errors;
+  const auto fail = [&](std::string_view what, const std::string& text) {
+    expectations_.fall(fmt::format("{}: {}; the command {} \"{}\"", scenario_.line_of(command.place), summary, what,
+                                   with_kept_values(text)));
+  };
+  for (const std::string& text : command.says.all)
+    if (!printed.contains(with_kept_values(text))) fail("did not print", text);
+  for (const std::string& text : command.omits.all)
+    if (printed.contains(with_kept_values(text))) fail("printed", text);
+  std::optional<std::string> group;
+  for (const std::string& text : command.matches.all) {
+    const re2::RE2 pattern(with_kept_values(text), re2::RE2::Quiet);
+    if (!re2::RE2::PartialMatch(printed, pattern)) fail("printed nothing that matches", text);
+    if (std::string found; !group && re2::RE2::PartialMatch(printed, pattern, &found)) group = std::move(found);
+  }
+  if (!command.keep.empty())
+    kept_["${" + command.keep + "}"] = group.value_or(std::string(core::base::trimmed(ended.output)));
 }
 
 bool Director::hindered(NodeId asked, NodeId leader) const {

@@ -108,7 +108,7 @@ bool breaks_something(const Action& action) {
                !std::same_as<T, Start> && !std::same_as<T, Resume> && !std::same_as<T, Heal> &&
                !std::same_as<T, Join> && !std::same_as<T, Leave> && !std::same_as<T, ForceLeave> &&
                !std::same_as<T, Upgrade> && !std::same_as<T, ExpensiveRequest> && !std::same_as<T, FailChecks> &&
-               !std::same_as<T, LookUpService>;
+               !std::same_as<T, LookUpService> && !std::same_as<T, Reload>;
       },
       action);
 }

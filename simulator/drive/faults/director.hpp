@@ -139,6 +139,7 @@ class Director {
   void act(const Doing& doing, const Resume& resume);
   void act(const Doing& doing, const Slow& slow);
   void act(const Doing& doing, const Upgrade& upgrade);
+  void act(const Doing& doing, const Reload& reload);
   void start(const std::vector<NodeId>& nodes, const char* how);
   /// Signals the agents, waits until they have ended, and starts them again when the fault is over.
   void stop_and_start(const Doing& doing, const std::vector<NodeId>& who, bool machines_stop);
@@ -232,6 +233,8 @@ class Director {
   };
   void act(const Doing& doing, const OperatorCommand& command);
   void judge(const OperatorCommand& command, const Typed& typed, const CommandLine::Ended& ended);
+  std::string with_kept_values(std::string text) const;
+  void judge_output(const OperatorCommand& command, const CommandLine::Ended& ended, const std::string& summary);
   bool faults_excuse(const Typed& typed, int exit) const;
   bool hindered(NodeId asked, NodeId leader) const;
   bool meet_now(NodeId a, NodeId b) const;
@@ -275,6 +278,7 @@ class Director {
       registrations_;
   std::map<std::string, std::size_t> drained_;  // ids of clients that have been drained, and their regions
   std::map<std::string, std::string> submitted_;
+  std::map<std::string, std::string> kept_;  // outputs of commands, by "${NAME}"
   std::set<NodeId> engines_down_;
   std::string scenario_error_;
   bool has_rejected_job_ = false;

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "agent/config/core_config.hpp"
 #include "simulator/drive/faults/director.hpp"
 #include "simulator/worlds/cluster/managed_machines.hpp"
 
@@ -287,6 +288,16 @@ void Director::act(const Doing&, const Upgrade& upgrade) {
       cluster_.world().start(node);
     });
     after += draw(rng_, upgrade.each);
+  }
+}
+
+void Director::act(const Doing&, const Reload& reload) {
+  for (const NodeId node : those_up(reload.who)) {
+    tell(fmt::format("{} gets SIGHUP", cluster_.name(node)));
+    cluster_.set_settings(node, reload.config);
+    const agent::config::AgentConfig& config = *cluster_.plan(node).config;
+    const auto level = agent::config::log_level(config.log_level).value_or(core::world::LogLevel::info);
+    cluster_.world().reload(node, agent::config::reloaded(config, level));
   }
 }
 

@@ -75,7 +75,7 @@ NodeFacts::NodeFacts(const Cluster& cluster, const Scenario& scenario)
       keeps_data_(!scenario_has<Reformat, Replace, Clone, RemoveData, DiskCorrupt, Backup>(scenario) &&
                   scenario.disks.lost.high == 0 && scenario.disks.misdirected.high == 0 &&
                   scenario.disks.corrupt.high == 0),
-      keeps_settings_(!scenario_has<Upgrade, Clone>(scenario)) {}
+      keeps_settings_(!scenario_has<Upgrade, Reload, Clone>(scenario)) {}
 
 std::optional<std::string> NodeFacts::committed(const Commit& commit) {
   const auto* const registered =

@@ -28,13 +28,13 @@ void CommandLine::go_on(std::size_t number) {
   over->done(over->ended);
 }
 
-void CommandLine::run(const std::string& words, const std::filesystem::path& folder, io_sim::NodeId node,
-                      std::function<void(const Ended&)> done) {
+void CommandLine::run(const Command& command, io_sim::NodeId node, std::function<void(const Ended&)> done) {
   const std::size_t number = sessions_.size();
   const auto resume = [this, number] {
     if (sessions_[number] != nullptr) go_on(number);
   };
-  sessions_.push_back(std::make_unique<Session>(Terminal(world_, node, patience, resume), std::move(done)));
+  sessions_.push_back(
+      std::make_unique<Session>(Terminal(world_, node, patience, command.streams_end, resume), std::move(done)));
   Session& session = *sessions_.back();
 
   agent::cli::Streams streams;
@@ -42,10 +42,11 @@ void CommandLine::run(const std::string& words, const std::filesystem::path& fol
   streams.out = [&session](std::string_view bytes) { session.ended.output += bytes; };
   streams.err = [&session](std::string_view bytes) { session.ended.errors += bytes; };
   streams.read_line = []() -> std::optional<std::string> { return std::nullopt; };
-  streams.read_all = [] { return std::string(); };
+  streams.read_all = [input = command.input] { return input; };
+  streams.has_input = !command.input.empty();
   streams.now = [this] { return io_sim::world_began_unix_ns + world_.now().ns; };
   streams.sleep = [&session](std::int64_t ns) { session.terminal.sleep(*session.fiber, core::Duration{ns}); };
-  read_from(files_, folder, ~number, streams);
+  read_from(files_, command.folder, ~number, streams);
   streams.read_file = [this,
                        read = streams.read_file](const std::string& path) -> std::expected<std::string, std::string> {
     if (const auto mine = written_.find(path); mine != written_.end()) return mine->second;
@@ -57,7 +58,7 @@ void CommandLine::run(const std::string& words, const std::filesystem::path& fol
   };
   streams.http = [&session](const auto& call) { return session.terminal.http(*session.fiber, call); };
   streams.talk = [&session](const auto& call) { return session.terminal.talk(*session.fiber, call); };
-  session.fiber.emplace([&session, words, streams = std::move(streams)]() mutable {
+  session.fiber.emplace([&session, words = command.words, streams = std::move(streams)]() mutable {
     auto split = split_words(words).value_or(std::vector<std::string>{});
     if (!split.empty() && split.front() == "nomad") split.erase(split.begin());
     session.ended.exit = agent::cli::run(split, streams);

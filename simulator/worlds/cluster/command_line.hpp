@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,12 @@ namespace simulator {
 
 class CommandLine {
  public:
+  struct Command {
+    std::string words;
+    std::filesystem::path folder;
+    std::string input{};
+    std::optional<io_sim::TrueTime> streams_end{};  // see Terminal
+  };
   struct Ended {
     int exit = 0;
     std::string output;
@@ -27,9 +34,8 @@ class CommandLine {
   CommandLine(io_sim::World& world, const Files::Texts& files, std::string token = "");
   ~CommandLine();
 
-  /// Types `words` at a terminal that asks `node`; `done` hears how it ended.
-  void run(const std::string& words, const std::filesystem::path& folder, io_sim::NodeId node,
-           std::function<void(const Ended&)> done);
+  /// Types the command at a terminal that asks `node`; `done` hears how it ended.
+  void run(const Command& command, io_sim::NodeId node, std::function<void(const Ended&)> done);
 
   /// A call that is not answered in this time is given up, as a user would.
   static constexpr core::Duration patience{60'000'000'000};

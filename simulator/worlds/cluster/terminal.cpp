@@ -43,6 +43,13 @@ Terminal::Shared Terminal::open(core::world::ApiRequested request) {
     exchange->end = std::unexpected("context deadline exceeded (Client.Timeout exceeded while awaiting headers)");
     tell();
   });
+  if (streams_end_ && *streams_end_ > world_.now())
+    world_.at(*streams_end_, [exchange, tell] {
+      if (exchange->status == 0 || exchange->end) return;
+      exchange->end = core::world::ApiAnswered{};
+      (*exchange->end)->status = exchange->status;
+      tell();
+    });
   io_sim::ApiCaller caller;
   caller.on_head = [exchange, tell](std::uint16_t status) {
     exchange->status = status;

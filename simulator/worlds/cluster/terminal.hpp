@@ -16,9 +16,11 @@ namespace simulator {
 
 class Terminal {
  public:
-  /// `go_on` resumes the command's fiber, unless the command has ended meanwhile.
-  Terminal(io_sim::World& world, io_sim::NodeId node, core::Duration patience, std::function<void()> go_on)
-      : world_(world), node_(node), timeout_(patience), go_on_(std::move(go_on)) {}
+  /// `go_on` resumes the command's fiber, unless the command has ended meanwhile. At `streams_end`, responses that have
+  /// begun end as if they were complete.
+  Terminal(io_sim::World& world, io_sim::NodeId node, core::Duration patience,
+           std::optional<io_sim::TrueTime> streams_end, std::function<void()> go_on)
+      : world_(world), node_(node), timeout_(patience), streams_end_(streams_end), go_on_(std::move(go_on)) {}
 
   // These methods run on the command's fiber and block it until the simulation delivers the result.
   void sleep(Fiber& fiber, core::Duration time);
@@ -45,6 +47,7 @@ class Terminal {
   io_sim::World& world_;
   io_sim::NodeId node_;
   core::Duration timeout_;  // how long to wait for the start of a response
+  std::optional<io_sim::TrueTime> streams_end_;
   std::function<void()> go_on_;
 };
 
