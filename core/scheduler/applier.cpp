@@ -188,16 +188,19 @@ std::string refusal(const state::State& state, std::string_view node_id, const P
   return check_fit(state, *node, part);
 }
 
-/// A stop and the placement that replaces it are committed together, or not at all.
+/// A stop and the placement that replaces or preempts it are committed together, or not at all.
 class StopRule {
  public:
   StopRule(const model::Plan& plan, const std::map<std::string_view, Part>& parts,
            const std::set<std::string_view>& refused)
       : parts_(parts), refused_(refused) {
     if (refused.empty()) return;
-    for (const model::Allocation& placement : plan.placements)
-      if (placement.create_index == 0 && !placement.previous_allocation.empty())
-        is_replaced_.emplace(placement.previous_allocation, !refused.contains(placement.node_id));
+    for (const model::Allocation& placement : plan.placements) {
+      if (placement.create_index != 0) continue;
+      const bool is_accepted = !refused.contains(placement.node_id);
+      if (!placement.previous_allocation.empty()) is_replaced_.emplace(placement.previous_allocation, is_accepted);
+      for (const std::string& victim : placement.preempted_allocations) is_replaced_.emplace(victim, is_accepted);
+    }
   }
 
   bool passes(const state::State& state, const model::AllocStop& stop, const model::Allocation& stored) const {
@@ -216,7 +219,7 @@ class StopRule {
  private:
   const std::map<std::string_view, Part>& parts_;
   const std::set<std::string_view>& refused_;
-  std::map<std::string_view, bool> is_replaced_;  // by allocation that has a replacement: whether that passes
+  std::map<std::string_view, bool> is_replaced_;  // by allocation that gives way: whether the new one passes
 };
 
 }  // namespace
