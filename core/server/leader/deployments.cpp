@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/model/running.hpp"
+#include "core/model/serving.hpp"
 #include "core/scheduler/in_service.hpp"
 #include "core/scheduler/job_diff.hpp"
 #include "core/scheduler/progress.hpp"
@@ -83,6 +84,12 @@ std::int64_t empty_instances(const state::State& state, const model::Deployment&
   return empty;
 }
 
+/// The roster lets an update take an old allocation that does not serve, although it would keep one that does.
+bool may_be_replaced_early(const model::Allocation& alloc, const model::Job& job, const model::DeploymentState& group) {
+  return !alloc.terminal() && scheduler::is_older(alloc, job) && (group.promoted || group.desired_canaries == 0) &&
+         (model::serving_if_reachable(alloc) != model::Serving::serving || alloc.desired_transition.has_restart_turn());
+}
+
 /// What a deployment's allocations call for.
 struct AllocVerdicts {
   bool fails = false;
@@ -96,6 +103,8 @@ AllocVerdicts verdicts_of(Now now, const state::State& state, const model::Deplo
   AllocVerdicts out;
   state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
     const auto group = deployment.task_groups.find(alloc->task_group);
+    if (group != deployment.task_groups.end() && may_be_replaced_early(*alloc, job, group->second))
+      out.changed_at = std::max(out.changed_at, alloc->modify_index);
     const auto healthy = health_of(*alloc);
     if (alloc->deployment_id != deployment.id || group == deployment.task_groups.end()) return true;
     // The plan that stopped it still waited for its health, so only another evaluation can complete the deployment.
