@@ -32,6 +32,30 @@ Absence::Reason reason_of(const Claim& claim, const Rollout& rollout) {
   return claim.replace_at || is_on_trial ? delayed : failed;
 }
 
+// Of the group's allocations, only `kept` take room. A new one would get `version`.
+Room room_with(const state::State& state, const model::Job& job, const model::Job& version,
+               const model::TaskGroup& wanted, const AllocList& kept) {
+  NodeView nodes;
+  nodes.update(state);
+  Cluster cluster(state, nodes, job.namespace_, job.id, version);
+  Rng rng;  // the order of the nodes does not matter here
+  Selector selector(cluster, version, Algorithm::binpack, 0, rng);
+  std::set<std::string_view> staying;
+  for (const model::Allocation* const alloc : kept) staying.insert(alloc->id);
+  std::map<SlotIndex, AllocList> own;
+  for (const auto& [name, allocs] : scheduler::allocs_by_group(state, job)) {
+    const model::TaskGroup* const group = job.find_group(name);
+    for (const model::Allocation* const alloc : allocs) {
+      if (alloc->terminal()) continue;
+      if (name == wanted.name ? staying.contains(alloc->id) : group != nullptr && alloc->index() < group->count)
+        own[cluster.find(alloc->node_id)].push_back(alloc);
+      else
+        selector.stop(*alloc);
+    }
+  }
+  return room_beside(own, cluster, selector, *version.find_group(wanted.name));
+}
+
 }  // namespace
 
 Absences::Absences(const state::State& state, const model::Job& job, const model::TaskGroup& group,
@@ -81,6 +105,14 @@ void Absences::find_in_service_job(const AllocList& present, const AllocList& ab
              return one->index() == index && claim_of(*one).standing == Standing::vacated;
            });
   };
+  // An allocation on a disconnected node counts for `distinct_property` until it is lost, even once it is replaced.
+  const auto find_room = [&] {
+    AllocList kept = staying_;
+    for (const model::Allocation* const one : allocs)
+      if (one->index() < group_.count && claim_of(*one).standing == Standing::away) kept.push_back(one);
+    return kept.size() == staying_.size() ? room() : room_with(state_, job_, *version_, group_, kept);
+  };
+  std::optional<Room> found;
   for (const auto& [index, alloc] : newest) {
     Absence& absence = all_.emplace_back(index, alloc);
     if (alloc != nullptr)
@@ -91,32 +123,15 @@ void Absences::find_in_service_job(const AllocList& present, const AllocList& ab
         alloc != nullptr && !alloc->terminal() && model::is_reachable(state_.node(alloc->node_id).get());
     // Only a blocked evaluation makes the leader follow the other nodes. Without one, the delay's end decides.
     if (absence.reason == delayed && !is_blocked) continue;
-    if (absence.can_come() && !is_back && room() != Room::possible)
-      absence.reason = room() == Room::own_job ? own_job : no_node;
+    if (!absence.can_come() || is_back) continue;
+    if (!found) found = find_room();
+    if (found != Room::possible) absence.reason = found == Room::own_job ? own_job : no_node;
   }
 }
 
 Room Absences::room() {
-  if (room_) return *room_;
-  NodeView nodes;
-  nodes.update(state_);
-  Cluster cluster(state_, nodes, job_.namespace_, job_.id, *version_);
-  Rng rng;  // the order of the nodes does not matter here
-  Selector selector(cluster, *version_, Algorithm::binpack, 0, rng);
-  std::set<std::string_view> staying;
-  for (const model::Allocation* const alloc : staying_) staying.insert(alloc->id);
-  std::map<SlotIndex, AllocList> own;
-  for (const auto& [name, allocs] : allocs_by_group(state_, job_)) {
-    const model::TaskGroup* const group = job_.find_group(name);
-    for (const model::Allocation* const alloc : allocs) {
-      if (alloc->terminal()) continue;
-      if (name == group_.name ? staying.contains(alloc->id) : group != nullptr && alloc->index() < group->count)
-        own[cluster.find(alloc->node_id)].push_back(alloc);
-      else
-        selector.stop(*alloc);
-    }
-  }
-  return *(room_ = room_beside(own, cluster, selector, *version_->find_group(group_.name)));
+  if (!room_) room_ = room_with(state_, job_, *version_, group_, staying_);
+  return *room_;
 }
 
 }  // namespace core::scheduler
