@@ -52,5 +52,56 @@ TEST(Commands, WhatMayFailIsNotToldWhatToExitWith) {
       << read.error();
 }
 
+const std::string one_server = "cluster: {servers: 1}\nuntil: 20s\ntimeline:\n";
+const std::string with_variable = one_server + "  - {at: 8s, operator: var put app word=one}\n";
+
+TEST(Commands, EveryTextAndPatternIsChecked) {
+  const auto failure = [](const std::string& keys) {
+    return told(with_variable + "  - {at: 9s, operator: var get -item word app, " + keys + "}\n").fallen();
+  };
+  EXPECT_EQ(failure("says: [one, ne], omits: [two, three], matches: ['^o', 'n.']"), "");
+  EXPECT_TRUE(failure("says: [one, two]").contains("the command did not print \"two\""));
+  EXPECT_TRUE(failure("omits: [two, one]").contains("the command printed \"one\""));
+  EXPECT_TRUE(failure("matches: ['^o', '^n']").contains("the command printed nothing that matches \"^n\""));
+}
+
+TEST(Commands, LaterCommandsUseKeptOutput) {
+  const Told run = told(with_variable + R"(
+  - {at: 9s, operator: var get -item word app, keep: whole}
+  - {at: 9s, operator: var get -item word app, matches: [one, 'o(.+)e'], keep: group}
+  - {at: 10s, operator: "operator api -X PUT /v1/var/${whole}", input: '{"Items": {"word": "<${group}>"}}'}
+  - {at: 11s, operator: var get -item word one, says: ["<n>", "<${group}>"], matches: "^<${group}>"}
+)");
+  EXPECT_EQ(run.fallen(), "");
+}
+
+TEST(Commands, ForEndsAStream) {
+  const Told run = told(with_variable + R"(
+  - {at: 9s, for: 3s, operator: "operator api /v1/event/stream?topic=Variable", says: early, omits: late}
+  - {at: 10s, operator: var put early word=two}
+  - {at: 13s, operator: var put late word=three}
+)");
+  EXPECT_EQ(run.fallen(), "");
+  EXPECT_TRUE(run.tells("topic=Variable: exit code 0")) << run.story;
+}
+
+TEST(Commands, AReloadChangesSettingsWithoutARestart) {
+  const Told run = told(one_server + R"(
+  - {at: 8s, reload: server-1, config: {num_schedulers: 7}}
+  - {at: 9s, operator: operator api /v1/agent/schedulers/config, says: '"num_schedulers":7'}
+expect:
+  - {logs: configuration reloaded}
+  - {count_of: agent ended, is: 0}
+)");
+  EXPECT_EQ(run.fallen(), "");
+}
+
+TEST(Commands, AnInvalidPatternIsRefused) {
+  const auto read = read_scenario(tests::source_dir() + "/scenarios/test.yaml",
+                                  healthy + "timeline: [{at: 5s, operator: node status, matches: '('}]\n");
+  ASSERT_FALSE(read);
+  EXPECT_TRUE(read.error().contains("expected a regular expression")) << read.error();
+}
+
 }  // namespace
 }  // namespace simulator
