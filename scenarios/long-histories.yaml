@@ -55,7 +55,7 @@ timeline:
   - {every: 400ms, from: 31s, times: 6, on: client-1, operator: node eligibility -self -disable}
   - {every: 400ms, from: 31200ms, times: 6, on: client-1, operator: node eligibility -self -enable}
   - {at: 34s, operator: "job stop -detach ${failure}"}
-  - {at: 35s..36s, chance: 50%, restart: server-1}
+  - {at: 35s..36s, restart: server-1}
   - {at: 42s, operator: operator api /v1/job/pair/scale, says: [only, second, later], omits: oldest}
   - {at: 42s, operator: "operator history -type variable -limit 99 -t '{{len .}}'", matches: '^51\s*$'}
   - {at: 42s, operator: operator api /v1/job/report/runs, says: "${failure}", matches: '"Runs":\[(\{[^}]*succeeded[^}]*\},?){20}\]'}
