@@ -93,7 +93,7 @@ timeline:
     omits: hunter22
   - {at: 38s..42s, restart: client-1}
   - {at: 44s, reload: client-1}
-  - {at: 46s, operator: node status -self -verbose, on: client-1, says: [plugins.secrets.sim.version, vault.version, consul.version]}
+  - {at: 46s, operator: node status -self -verbose, on: client-1, says: [plugins.secrets.sim.version, "\nvault.version", consul.version]}
   - {at: 47s, operator: "var put -force nomad/jobs/wrong json={"}
   - {at: 47s, operator: var put nomad/jobs/wrong/late colour=red}
   - {at: 57s, operator: *states, says: [broken failed 0, strict failed 0, lenient running 0, late pending 0]}
