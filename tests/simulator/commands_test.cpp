@@ -65,6 +65,10 @@ TEST(Commands, EveryTextAndPatternIsChecked) {
   EXPECT_TRUE(failure("matches: ['^o', '^n']").contains("the command printed nothing that matches \"^n\""));
 }
 
+TEST(Commands, OutputThatFailsACheckIsShown) {
+  EXPECT_TRUE(told(with_variable + "  - {at: 9s, operator: var get -item word app, says: two}\n").tells("  | one"));
+}
+
 TEST(Commands, LaterCommandsUseKeptOutput) {
   const Told run = told(with_variable + R"(
   - {at: 9s, operator: var get -item word app, keep: whole}

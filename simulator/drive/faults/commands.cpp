@@ -61,13 +61,14 @@ void Director::judge(const OperatorCommand& command, const Typed& typed, const C
   std::string text = fmt::format("nomad {}: exit code {}", command.words, ended.exit);
   if (ended.exit != 0 && !ended.errors.empty()) text += fmt::format(" ({})", what_it_told(ended.errors));
   tell(text);
-  if (command.show)
+  const auto wrong = ended.exit == 0 || command.exit ? read_output(command, ended) : std::nullopt;
+  if (command.show || wrong)
     for (std::string_view rest = ended.output; !rest.empty();) {
       const std::string_view line = rest.substr(0, rest.find('\n'));
       tell(fmt::format("  | {}", line));
       rest.remove_prefix(std::min(line.size() + 1, rest.size()));
     }
-  if (ended.exit == 0 || command.exit) judge_output(command, ended, text);
+  if (wrong) expectations_.fall(fmt::format("{}: {}; the command {}", scenario_.line_of(command.place), text, *wrong));
   const auto exit = static_cast<std::uint64_t>(ended.exit);
   if (command.exit) {
     // If the scenario expects the command to fail but all faults have already ended, accept any exit code.
@@ -88,25 +89,24 @@ std::string Director::with_kept_values(std::string text) const {
   return text;
 }
 
-void Director::judge_output(const OperatorCommand& command, const CommandLine::Ended& ended,
-                            const std::string& summary) {
+std::optional<std::string> Director::read_output(const OperatorCommand& command, const CommandLine::Ended& ended) {
   const std::string printed = ended.output + ended.errors;
-  const auto fail = [&](std::string_view what, const std::string& text) {
-    expectations_.fall(fmt::format("{}: {}; the command {} \"{}\"", scenario_.line_of(command.place), summary, what,
-                                   with_kept_values(text)));
+  const auto wrong = [&](std::string_view what, const std::string& text) {
+    return fmt::format("{} \"{}\"", what, with_kept_values(text));
   };
   for (const std::string& text : command.says.all)
-    if (!printed.contains(with_kept_values(text))) fail("did not print", text);
+    if (!printed.contains(with_kept_values(text))) return wrong("did not print", text);
   for (const std::string& text : command.omits.all)
-    if (printed.contains(with_kept_values(text))) fail("printed", text);
+    if (printed.contains(with_kept_values(text))) return wrong("printed", text);
   std::optional<std::string> group;
   for (const std::string& text : command.matches.all) {
     const re2::RE2 pattern(with_kept_values(text), re2::RE2::Quiet);
-    if (!re2::RE2::PartialMatch(printed, pattern)) fail("printed nothing that matches", text);
+    if (!re2::RE2::PartialMatch(printed, pattern)) return wrong("printed nothing that matches", text);
     if (std::string found; !group && re2::RE2::PartialMatch(printed, pattern, &found)) group = std::move(found);
   }
   if (!command.keep.empty())
     kept_["${" + command.keep + "}"] = group.value_or(std::string(core::base::trimmed(ended.output)));
+  return std::nullopt;
 }
 
 bool Director::hindered(NodeId asked, NodeId leader) const {

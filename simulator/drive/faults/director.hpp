@@ -234,7 +234,8 @@ class Director {
   void act(const Doing& doing, const OperatorCommand& command);
   void judge(const OperatorCommand& command, const Typed& typed, const CommandLine::Ended& ended);
   std::string with_kept_values(std::string text) const;
-  void judge_output(const OperatorCommand& command, const CommandLine::Ended& ended, const std::string& summary);
+  /// Returns what is wrong with the command's output. If nothing is, it stores the value that `keep` names.
+  std::optional<std::string> read_output(const OperatorCommand& command, const CommandLine::Ended& ended);
   bool faults_excuse(const Typed& typed, int exit) const;
   bool hindered(NodeId asked, NodeId leader) const;
   bool meet_now(NodeId a, NodeId b) const;
