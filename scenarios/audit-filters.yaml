@@ -34,3 +34,4 @@ timeline:
   - {<<: *write, at: 33s, on: client-1}
   - {at: 48s, on: client-1, operator: var list, says: [app/before, app/unrecorded], omits: refused}
 until: 49s
+require: [a disk refused an operation]

@@ -48,3 +48,4 @@ timeline:
 until: 73s
 expect:
   - {job: big, unplaced: true}
+require: [a job was stopped]
