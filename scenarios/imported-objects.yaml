@@ -50,7 +50,7 @@ timeline:
   - {at: 23s, operator: "acl token create -role-name readers -ttl 1h -t {{.SecretID}}", keep: member}
   - {at: 22s, operator: var put -namespace team app/word word=secret}
   - {at: 23s, operator: operator root keyring rotate -now}
-  - {at: 24s, operator: operator api -X PUT /v1/var/app/lock?lock-acquire, input: '{"Items": {"a": "b"}, "Lock": {"TTL": "5m"}}'}
+  - {at: 24s, operator: "operator api -X PUT /v1/var/app/lock?lock-acquire", input: '{"Items": {"a": "b"}, "Lock": {"TTL": "5m"}}'}
   - {at: 22s, operator: job run -detach work.nomad}
   - {at: 23s, operator: job tag apply -name golden -version 0 work}
   - {at: 25s, operator: job run -detach -var tag=two work.nomad}
