@@ -20,7 +20,7 @@ files:
               data        = "{{ (nomadVar \"nomad/jobs/app\").${task.key} }}"
               destination = "secrets/value"
               change_mode = task.value
-              splay       = "0s"
+              splay       = "4s"
               wait {
                 min = "1s"
                 max = "1s"
@@ -55,7 +55,7 @@ timeline:
   - {at: 25s, operator: "job allocs -t '{{(index . 0).ID}}' app", keep: ID}
   - {at: 25s, operator: &token alloc fs -job app identity/local/token, keep: TOKEN}
   - {at: 30s, disk_full: client-1, for: 15s}
-  - {at: 31s..34s, operator: var put -force nomad/jobs/app restarted=b scripted=a}
+  - {at: 31s..33s, operator: var put -force nomad/jobs/app restarted=b scripted=a}
   - at: 44s
     operator: &tasks >-
       alloc status -t '{{range $name, $task := .TaskStates}}{{$name}} {{.Restarts}}
@@ -69,15 +69,18 @@ timeline:
   - {at: 76s, operator: *tasks, says: "restarted 1,"}
   - {at: 85s, operator: *node, on: client-1, omits: its disk is not responding}
   - {at: 85s, operator: *tasks, says: "restarted 2,"}
-  - {at: 86s, no_descriptors: client-1, for: 10s}
-  - {at: 87s, operator: var put -force nomad/jobs/app restarted=c scripted=b}
-  - {at: 107s, operator: *tasks, says: "identity 0, restarted 2, scripted 0+,"}
+  # These two faults begin between the write of a file and its action.
+  - {at: 86s, operator: var put -force nomad/jobs/app restarted=c scripted=b}
+  - {at: 87100ms, no_descriptors: client-1, for: 5s}
+  - {at: 93s, operator: var put -force nomad/jobs/app restarted=d scripted=b}
+  - {at: 94100ms, trouble: files, fails: 100%, for: 5s}
+  - {at: 107s, operator: *tasks, says: "identity 0, restarted 3, scripted 0+,"}
   # The identity is due at 112 s. The agent restarts before it can write the new one.
   - {at: 108s, disk_full: client-1, for: 16s}
   - {at: 118s, operator: *token, says: "${TOKEN}"}
   - {at: 119s, crash: client-1, for: 6s}
   - {at: 135s, operator: *token, omits: "${TOKEN}"}
-  - {at: 135s, operator: *tasks, says: "identity 0+, restarted 2, scripted 0+,"}
+  - {at: 135s, operator: *tasks, says: "identity 0+, restarted 3, scripted 0+,"}
 until: 136s
 expect:
   - {count_of: allocation placed, is: 1}

@@ -64,6 +64,8 @@ timeline:
     says: announce dead 0, helper running 0, main running 1, prepare dead 0, proxy running 0, tidy pending 0,
   - {at: 43s, operator: job restart -yes crew}
   - {at: 48s, operator: *tasks, says: "announce dead 0, helper running 1, main running 2, prepare dead 0, proxy running 1, tidy pending 0,"}
+  # A task that is already stopping for a restart joins the restart of its group.
+  - {at: 48500ms, operator: job restart -yes -task main crew}
   - {at: 49s, operator: job restart -yes -all-tasks crew}
   - {at: 56s, operator: *tasks, says: "announce dead 1, helper running 2, main running 3, prepare dead 1, proxy running 2, tidy pending 0,"}
   # The agent restarts while the main task is stopping.

@@ -85,6 +85,7 @@ files:
     critical={{ range service "web|critical" }}{{ .Tags }} {{ .Status }} {{ .Node }} {{ .Address }}{{ end }};
     tags={{ range $tag, $all := service "web|any" | byTag }}{{ $tag }}:{{ len $all }},{{ end }};
     zones={{ range $zone, $all := service "web|any" | byMeta "zone" }}{{ $zone }}:{{ len $all }},{{ end }};
+    json={{ range service "web" }}{{ toJSON .Weights }} {{ printf "%+v" .Weights }}{{ end }} ports={{ len (service "web|any" | byPort) }};
     nodes={{ range nodes }}{{ .Node }} {{ .Address }} {{ .Datacenter }}{{ end }} {{ datacenters }};
     own={{ with node }}{{ .Node.Node }}{{ range .Services }}{{ if eq .Service "web" }} web{{ end }}{{ end }}{{ end }};
   others.tpl: |
@@ -96,6 +97,7 @@ files:
     addresses={{ sockaddr "GetPrivateIP" }},{{ sockaddr "GetPublicIP" }},{{ sockaddr "GetInterfaceIPs \"eth1\"" }};
     chosen={{ sockaddr `GetAllInterfaces | include "type" "ipv4" | exclude "rfc" "1918" | exclude "flags" "loopback" | attr "name"` }};
     sorted={{ sockaddr `GetAllInterfaces | include "name" "eth" | include "type" "ipv4" | sort "-address" | join "address" " "` }};
+    others={{ sockaddr `GetAllInterfaces | include "name" "eth" | sort "name" | unique "name" | offset -1 | join "name" " "` }};
     gateway={{ sockaddr `GetDefaultInterfaces | include "network" "192.168.0.0/16" | math "network" "+1" | limit 1 | attr "address"` }};
 timeline:
   - {at: 22s, run: web.nomad}
@@ -117,6 +119,7 @@ timeline:
       - critical=[all bad] critical client-1 192.168.1.20;
       - tags=all:3,bad:1,good:1,poor:1,;
       - zones=a:2,b:1,;
+      - json={"Passing":1,"Warning":1} {Passing:1 Warning:1} ports=1;
       - nodes=client-1 192.168.1.20 dc1 [dc1];
       - own=client-1 web web web;
   - at: 32s
@@ -130,6 +133,7 @@ timeline:
       - addresses=192.168.1.20,8.8.4.4,8.8.4.4 fd00::7;
       - chosen=eth1;
       - sorted=192.168.1.20 8.8.4.4;
+      - others=eth1;
       - gateway=192.168.0.1;
   - {at: 33s..34s, consul_key: app/colour, deleted: true}
   - {at: 33s..34s, consul_key: app/size, value: large}

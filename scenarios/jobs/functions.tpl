@@ -385,3 +385,8 @@ g: 1e+08;;
 {{ sprig_encryptAES "key" "sixteen letters!" | sprig_decryptAES "key" }} {{ sprig_decryptAES "secretkey" "30tEfhuJSVRhpG97XCuWgz2okj7L8vQ1s6V9zVUPeDQ=" }}<=>sixteen letters! plaintext;;
 {{ sprig_randInt 7 8 }} {{ sprig_shuffle "abc" | split "" | sprig_sortAlpha }} {{ eq (sprig_randInt 0 1000000000000) (sprig_randInt 0 1000000000000) }}<=>7 [a b c] false;;
 {{ $k := sprig_genPrivateKey "ecdsa" }}{{ $ca := sprig_genCAWithKey "ca" 1 $k }}{{ with sprig_genSignedCertWithKey "web" (sprig_list "10.0.0.1") (sprig_list "web.test") 1 $ca $k }}{{ eq .Key $k }} {{ eq .Cert $ca.Cert }} {{ eq (sprig_buildCustomCert (base64Encode .Cert) (base64Encode .Key)).Cert .Cert }}{{ end }}<=>true false true;;
+{{ toUpper "éāĺάжё" }} {{ toLower "ÉĀĹΆЖЁ" }}<=>ÉĀĹΆЖЁ éāĺάжё;;
+{{ sprig_deepEqual (sprig_dict "a" 1) (sprig_dict "a" 1) }} {{ sprig_deepEqual (sprig_dict "a" 1) (sprig_dict "a" 2) }} {{ sprig_deepCopy (sprig_list 1 (sprig_list 2)) }}<=>true false [1 [2]];;
+{{ toJSON (sprig_list true false (parseUint "7") -1) }} {{ printf "%*d|" -3 1 }}<=>[true,false,7,-1] 1  |;;
+{{ toTOML (sprig_dict "n" 1 "l" (sprig_list (sprig_dict "a" 1) (sprig_dict "a" 2))) | replaceAll "\n" "|" }}<=>n = 1||[[l]]|  a = 1||[[l]]|  a = 2;;
+{{ (parseYAML "a: &a {k: 1}\nb: &b {k: 2, l: 2}\nc: {<<: [*a, *b]}").c }} {{ toYAML (sprig_dict "a10" 1 "a2" 1) | replaceAll "\n" "|" }}<=>map[k:1 l:2] a2: 1|a10: 1;;
