@@ -79,6 +79,14 @@ timeline:
     operator: operator api /v1/jobs/plan
     input: '{"Changes": [{"JobID": "plain", "Action": "stop-allocations", "AllocIDs": ["${alloc}"]}]}'
     says: ['"ChangeCount":1', '"AllocID":"${alloc}"']
+  - at: 33.8s
+    operator: job run -output -var id=plain -var count=2 -var release=9 -var 'update=[{max_parallel=1}]' jobs/adjustable.nomad
+    matches: '(?s)^\{(.*)'
+    keep: job
+  - at: 34s
+    operator: operator api /v1/job/plain/plan
+    input: '{"WholeDeployment": true, ${job}'
+    says: ['"DestructiveUpdate":2', '"Stop":1', '"MaxParallel":1']
   - {at: 34.2s, operator: "job inspect -t 'version {{.Version}}' plain", says: version 1}
   - {at: 34.4s, run: jobs/adjustable.nomad, vars: {id: plain, count: 3, update: '[{canary=1}]', release: 3}}
   - {at: 35.4s, operator: "job deployments -latest -t '{{.ID}}' plain", keep: plain}

@@ -3,6 +3,7 @@ name: job-files
 about: The expected values are those that the documentation of HCL and of Nomad's job specification gives.
 cluster: {servers: 1}
 files:
+  green.json: '{"colour": "gr\u0065en", "size": 1.5e1}'
   blue.vars: |
     colour = "blue"
     size   = 2
@@ -78,6 +79,7 @@ timeline:
     operator: operator api /v1/jobs/parse
     input: '{"JobHCL": "job \"a\" {\n priorty = 1\n }"}'
     says: ['input.hcl:2', 'Did you mean "priority"']
+  - {at: 8s, operator: job run -output -var-file green.json jobs/expressions.nomad, says: green 15}
   - {at: 8s, operator: job validate -var by=0 jobs/invalid.nomad, says: Job validation successful}
   - at: 8s
     operator: job validate jobs/invalid.nomad

@@ -7,7 +7,23 @@ cluster: {servers: 1, acls: true, config: {acl: {token_min_expiration_ttl: 1s}}}
 sites:
   https://login.test/keys:
     text: '{"keys":[{"kty":"OKP","crv":"Ed25519","x":"6t7u_4xQh92IAl5WCcE3drCXbaWryBo4T0dhortSJ84"}]}'
+  https://sso.test/.well-known/openid-configuration:
+    text: >
+      {"issuer": "https://sso.test", "authorization_endpoint": "https://sso.test/login", "token_endpoint": "https://sso.test/token",
+       "jwks_uri": "https://sso.test/keys"}
+  https://sso.test/keys:
+    text: '{"keys":[{"kty":"OKP","crv":"Ed25519","x":"-E1WvslP_HTkleW_8PlfCrEUB97_JJ6-wqWh1P8ivWw"}]}'
+  https://sso.test/token:
+    refuses: client_secret=
+    text: '{"id_token": "eyJhbGciOiJFZERTQSJ9.eyJpc3MiOiJodHRwczovL3Nzby50ZXN0IiwiYXVkIjoibm9tYWQiLCJzdWIiOiJhZGEiLCJpYXQiOjE3NjcyMjU2MDAsImV4cCI6MTc2NzIyNjIwMCwibm9uY2UiOiJvbGQifQ.SouPbqe5lMeodmugFj8-ygMAP4rfKXI8s_RlFltE9EuOyyVLMjQlDNKTxhHpQlVo5FLRHRIc8kNbcTfpN6mMBQ"}'
 files:
+  sso.json: >
+    {"OIDCDiscoveryURL": "https://sso.test", "SigningAlgs": ["EdDSA"], "AllowedRedirectURIs": ["https://ui.test/"],
+     "OIDCClientID": "nomad", "OIDCClientSecret": "an-example-secret-of-enough-bytes", "OIDCEnablePKCE": true,
+     "OIDCScopes": ["groups"], "OIDCClientAssertion": {"KeySource": "client_secret"}}
+  stranger.json: >
+    {"OIDCDiscoveryURL": "https://sso.test", "SigningAlgs": ["EdDSA"], "AllowedRedirectURIs": ["https://ui.test/"],
+     "OIDCClientID": "stranger", "OIDCClientSecret": "example"}
   idp.json: >
     {"JWKSURL": "https://login.test/keys", "SigningAlgs": ["EdDSA"], "BoundAudiences": ["nomad"], "BoundIssuer": ["idp"],
      "ClockSkewLeeway": "30s", "ClaimMappings": {"t": "team", "/sub": "user"}, "ListClaimMappings": {"g": "groups"}}
@@ -85,6 +101,31 @@ timeline:
   - {at: 9.2s, operator: operator api -X PUT /v1/acl/token/onetime, matches: '"OneTimeSecretID":"([^"]+)"', keep: late}
   - {at: 9.2s, operator: operator api -X PUT /v1/acl/token/onetime, matches: '"OneTimeSecretID":"([^"]+)"', keep: early}
   - &exchange {at: 9.4s, operator: operator api /v1/acl/token/onetime/exchange, input: '{"OneTimeSecretID": "${once}"}', says: '${ada}'}
+  # The provider replays the ID token of an earlier login, which is right in all but its nonce.
+  - {at: 9s, operator: acl auth-method create -name sso -type OIDC -token-locality local -max-token-ttl 1h -config @sso.json}
+  - {at: 9s, operator: acl auth-method create -name stranger -type OIDC -token-locality local -max-token-ttl 1h -config @stranger.json}
+  - {at: 9.2s, operator: operator api /v1/acl/auth-method/sso, says: redacted, omits: an-example-secret}
+  - at: 9.2s
+    operator: operator api /v1/acl/oidc/auth-url
+    input: '{"AuthMethodName": "sso", "ClientNonce": "a", "RedirectURI": "https://other.test/"}'
+    says: is not allowed
+  - at: 9.2s
+    operator: operator api /v1/acl/oidc/auth-url
+    input: '{"AuthMethodName": "sso", "ClientNonce": "a", "RedirectURI": "https://ui.test/"}'
+    says: ['https://sso.test/login?client_id=nomad', groups, code_challenge_method=S256]
+    matches: 'state=([\w-]+)'
+    keep: state
+  - &complete
+    at: 9.6s
+    operator: operator api /v1/acl/oidc/complete-auth
+    input: '{"AuthMethodName": "sso", "ClientNonce": "a", "State": "${state}", "Code": "c", "RedirectURI": "https://ui.test/"}'
+    says: nonce does not match
+  - <<: *complete
+    input: '{"AuthMethodName": "sso", "ClientNonce": "b", "State": "${state}", "Code": "c", "RedirectURI": "https://ui.test/"}'
+    says: no OIDC request found
+  - <<: *complete
+    input: '{"AuthMethodName": "stranger", "ClientNonce": "a", "State": "${state}", "Code": "c", "RedirectURI": "https://ui.test/"}'
+    says: invalid audience
   # A method keeps what an update does not name, and a deleted rule grants nothing.
   - {at: 9.6s, operator: operator api /v1/acl/auth-method/idp, input: '{"Name": "idp", "MaxTokenTTL": "1m"}'}
   - {at: 9.6s, operator: 'acl binding-rule delete ${rule}'}

@@ -117,6 +117,7 @@ timeline:
   - {at: 35.2s, operator: 'operator api /v1/evaluations/count?status=blocked', says: '"Count":5'}
   - {at: 35.2s, operator: 'operator api /v1/jobs/health?namespace=*'}
   - {at: 35.2s, operator: 'operator api /v1/overview?namespace=*&all=true'}
+  - {at: 35.2s, operator: 'operator api /v1/jobs/health?sort=-CreateIndex&per_page=1', says: '"ID":"caller-3"', omits: caller-2}
   - {at: 35.2s, operator: operator problems, exit: 2, says: [huge, caller-1], omits: [web@, done@]}
   - {at: 35.4s, operator: job stop -detach -purge caller-1}
   - {at: 35.4s, operator: job stop -detach -purge caller-2}

@@ -234,6 +234,17 @@ timeline:
       job plan -var id=crowd -var count=2 -var 'job_constraints=[["$${meta.size}",">","9"]]' jobs/adjustable.nomad
     exit: 1
     says: (2 create/destroy update)
+  # A new distinct constraint also applies on a node that takes no allocations.
+  - {at: 53.4s, operator: node eligibility -self -disable, "on": a}
+  - at: 53.8s
+    operator: >-
+      job plan -var id=crowd -var count=2 -var 'constraints=[["","distinct_hosts","true"]]' jobs/adjustable.nomad
+    exit: 1
+    says: '(1 create/destroy update, 1 in-place update)'
+  - at: 53.8s
+    operator: >-
+      job plan -var id=crowd -var count=2 -var 'job_constraints=[["$${meta.rack}","distinct_property","2"]]' jobs/adjustable.nomad
+    says: (2 in-place update)
   - {at: 53.4s, operator: node meta apply colour=red, "on": c-1}
   - {at: 53.6s, operator: node meta apply unique.slot=2, "on": c-4}
 until: 55s

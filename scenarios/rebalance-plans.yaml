@@ -13,7 +13,7 @@ files:
     job "mixed" {
       update { min_healthy_time = "100ms" }
       dynamic "group" {
-        for_each = ["even", "prefers", "plain", "volume", "sticky", "mount", "local", "pinned", "large"]
+        for_each = ["even", "prefers", "plain", "volume", "sticky", "mount", "local", "parent", "pinned", "large"]
         labels   = [group.value]
         content {
           count = group.value == "even" ? 2 : 1
@@ -27,7 +27,7 @@ files:
             content { attribute = "${node.datacenter}" }
           }
           dynamic "affinity" {
-            for_each = contains(["even", "plain"], group.value) ? [] : [1]
+            for_each = contains(["even", "plain", "parent"], group.value) ? [] : [1]
             content {
               attribute = "${node.datacenter}"
               value     = "west"
@@ -45,7 +45,7 @@ files:
             driver = "docker"
             config {
               image   = "example/app:1"
-              volumes = lookup({ mount = ["db:/data"], local = ["local/db:/data"] }, group.value, [])
+              volumes = lookup({ mount = ["db:/data"], local = ["local/db:/data"], parent = ["../alloc/db:/data"] }, group.value, [])
             }
             resources { memory = group.value == "large" ? 1001 : 16 }
           }
@@ -83,8 +83,11 @@ timeline:
   - {at: 34.2s..35s, restart: server-1}
   - at: 56s
     operator: operator api -filter ClientStatus==running /v1/job/mixed/allocations?count_by=NodeName
-    says: '[{"Value":"a","Count":7},{"Value":"b","Count":3}]'
+    says: '[{"Value":"a","Count":8},{"Value":"b","Count":3}]'
   - {at: 56s, operator: operator api -X PUT /v1/operator/rebalance, says: ['"RebalanceID":""', '"even","Reason":"no node is better']}
   - {at: 56s, operator: operator api -X DELETE /v1/operator/rebalance, says: no rebalance is running}
+  # A one-off command shares no writable data with the job.
+  - {at: 56.2s, operator: 'operator api -X PUT /v1/job/mixed/exec?group=local', says: '"OmittedVolumes":[]'}
+  - {at: 56.2s, operator: 'operator api -X PUT /v1/job/mixed/exec?group=parent', says: '"OmittedVolumes":["../alloc/db"]'}
 until: 57s
 require: [a rebalance moved an allocation]
