@@ -269,4 +269,11 @@ model::PlanResult evaluate_plan(const state::State& state, const model::Plan& pl
   return result;
 }
 
+void limit_placements(model::PlanResult& result, std::size_t limit) {
+  std::set<std::string> spared;
+  for (; result.placements.size() > limit; result.placements.pop_back())
+    for (const std::string& id : result.placements.back().preempted_allocations) spared.insert(id);
+  std::erase_if(result.stops, [&](const model::AllocStop& stop) { return spared.contains(stop.alloc_id); });
+}
+
 }  // namespace core::scheduler

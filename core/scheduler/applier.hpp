@@ -23,4 +23,7 @@ struct Rejection {
 model::PlanResult evaluate_plan(const state::State& state, const model::Plan& plan,
                                 std::vector<Rejection>* rejections = nullptr);
 
+/// Keeps the first `limit` placements. Nothing is preempted for the others.
+void limit_placements(model::PlanResult& result, std::size_t limit);
+
 }  // namespace core::scheduler

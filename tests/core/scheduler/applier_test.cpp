@@ -105,6 +105,18 @@ TEST(Applier, KeepsAFailedAllocationWhoseReplacementIsRefused) {
   EXPECT_TRUE(result.stops.empty());
 }
 
+TEST(Applier, PreemptsNothingForAPlacementBeyondTheLimit) {
+  model::PlanResult result;
+  for (const char* const victim : {"first", "second"}) {
+    result.stops.push_back({victim, "n0", "", model::ClientStatus::pending, ""});
+    result.placements.emplace_back().preempted_allocations.emplace_back(victim);
+  }
+  scheduler::limit_placements(result, 1);
+  EXPECT_EQ(result.placements.size(), 1U);
+  ASSERT_EQ(result.stops.size(), 1U);
+  EXPECT_EQ(result.stops[0].alloc_id, "first");
+}
+
 TEST(Applier, KnowsGoneAndIneligibleNodes) {
   World world;
   world.add_nodes(1);

@@ -304,7 +304,7 @@ void Scheduling::apply_next_plan(Now now, Effects& effects) {
     }
     // One log entry holds so many; the scheduler looks again for the rest.
     if (result.placements.size() > max_placements_an_entry && !plan.all_at_once) {
-      result.placements.resize(max_placements_an_entry);
+      scheduler::limit_placements(result, max_placements_an_entry);
       result.refresh_index = leader_.state().index();
     }
     const bool deploys =
