@@ -104,6 +104,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"spare-canary-at-promotion", "version 1 is promoted"},
         Found{"repaired-in-earlier-pool", "Failed due to progress deadline"},
         Found{"ill-behind-failed-handover", "the checks of gen-1.a[1] on client-3 fail"},
+        Found{"one-off-while-jobs-are-rejected", "are disabled by the scheduler configuration"},
         Found{"failed-on-ineligible-node", "make client-1 ineligible"},
         Found{"update-behind-failed-instances",
               "deployment of gen-1, version 2: Deployment is running; a: 3 of 7 healthy"},

@@ -73,11 +73,6 @@ class JobEdit {
 
 json::value& group_count(json::value& job) { return job.at("TaskGroups").at(0).at("Count"); }
 
-bool accepts_jobs(Attempt& attempt) {
-  return attempt.guard(at(attempt.find("setting  scheduler"), "RejectJobRegistration") != true ||
-                       attempt.has("management"));
-}
-
 bool may_mount(Attempt& attempt, const json::value& job) {
   const json::value& volume = at(job, "TaskGroups.0.Volumes.data");
   const char* const needed =
@@ -311,6 +306,11 @@ constexpr Route job_table[] = {
 };
 
 }  // namespace
+
+bool accepts_jobs(Attempt& attempt) {
+  return attempt.guard(at(attempt.find("setting  scheduler"), "RejectJobRegistration") != true ||
+                       attempt.has("management"));
+}
 
 std::span<const Route> job_routes() { return job_table; }
 

@@ -161,6 +161,8 @@ Expected search_names(Attempt& attempt);
 Expected delete_object(Attempt& attempt);
 /// Stores `row` with its indexes, and returns it.
 json::value store_object(Attempt& attempt, json::value row);
+/// A guard: whether the scheduler's configuration lets the caller create a job.
+bool accepts_jobs(Attempt& attempt);
 
 std::span<const Route> object_routes();
 std::span<const Route> variable_routes();

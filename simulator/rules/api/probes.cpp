@@ -10,6 +10,8 @@ Expected status_only(Attempt&) {
   return {Status};
 }
 
+Expected refused_one_off(Attempt& attempt) { return {accepts_jobs(attempt) ? Expected::any_refusal : 403}; }
+
 constexpr Handler allowed = status_only<Expected::not_denied>;
 constexpr Handler refused = status_only<Expected::any_refusal>;
 constexpr auto local = Route::Effect::local_read;
@@ -100,7 +102,7 @@ constexpr Route probe_table[] = {
     {"GET /v1/regions", "", "none", status_only<200>, local},
     {"PUT /v1/acl/bootstrap", "", "none", status_only<400>},
     {"GET /v1/client/allocation/*/port-forward", "", "namespace:alloc-exec", refused, local},
-    {"PUT /v1/job/*/exec", "", "namespace:alloc-exec", refused},
+    {"PUT /v1/job/*/exec", "", "namespace:alloc-exec", refused_one_off},
 };
 
 }  // namespace
