@@ -38,7 +38,6 @@ timeline:
   - {at: 33s, operator: operator history -job upper, says: preempted}
   - {at: 33.2s..34.2s, restart: server-1}
   - {at: 42s, operator: job stop -detach urgent}
-  - {at: 46s, operator: job stop -detach upper}
 until: 47s
 expect:
   - {eventually: job upper running = 0 and job urgent running = 1, from: 32s, within: 10s}

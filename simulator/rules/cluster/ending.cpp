@@ -12,6 +12,7 @@
 #include "simulator/rules/cluster/room.hpp"
 #include "simulator/rules/cluster/task_causes.hpp"
 #include "simulator/rules/jobs/arrivals.hpp"
+#include "simulator/rules/jobs/past.hpp"
 #include "simulator/rules/jobs/rows.hpp"
 #include "simulator/rules/jobs/volumes.hpp"
 #include "simulator/rules/tasks/leftovers.hpp"
@@ -192,7 +193,10 @@ class Ending {
     std::int32_t old_count = 0;
     now.allocs_of_job(job.namespace_, job.id, [&](const Alloc& alloc) {
       if (alloc->task_group != group.name) return true;
-      const bool complete = job.type == "batch" && alloc->client_status == model::ClientStatus::complete;
+      // A killed allocation is `complete` too. Its work is not done if it was evicted or replaced.
+      const bool gave_way = alloc->desired_status == model::DesiredStatus::evict || !alloc->next_allocation.empty();
+      const bool complete = job.type == "batch" && alloc->client_status == model::ClientStatus::complete &&
+                            !(gave_way && promises::was_cut_short(*alloc));
       if (complete && (!alloc->server_terminal() || (!job.stop && alloc->job && alloc->job->version == job.version)))
         ended_well.insert(alloc->name);
       if (alloc->server_terminal() || alloc->client_terminal()) return true;
