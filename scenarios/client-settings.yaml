@@ -14,6 +14,7 @@ cluster:
       reserved: {cpu: 1, cores: "0-1", memory: 200, disk: 300}
       min_dynamic_port: 25000
       max_dynamic_port: 25000
+      max_kill_timeout: 3s
       node_max_allocs: 2
       default_ineligible: true
       disable_remote_exec: true
@@ -85,11 +86,10 @@ timeline:
   - &again {<<: *node, at: 40s, says: "eligible 2 docker exec raw_exec has 8000 [2 3 4 5] 3000 5000 keeps 2000 200 300 uses 6000", omits: ineligible}
   - {at: 41s..43s, restart: client-1}
   - {<<: *again, at: 50s}
-  # The default max_kill_timeout is 30 s.
   - {at: 51s, stop: app}
-until: 84s
+until: 57s
 converges: false
 expect:
-  - {always: tasks running = 1, from: 28s, to: 80500ms}
-  - {always: tasks running = 0, from: 82500ms}
+  - {always: tasks running = 1, from: 28s, to: 53500ms}
+  - {always: tasks running = 0, from: 55500ms}
 require: [a restarted client looked for its tasks]

@@ -47,12 +47,11 @@ class Kills final : public Promise {
       return wrong(fmt::format("gets signal {} without a cause, although the allocation is not stopped", signal));
     if (!may_end || run == asked_.end()) return std::nullopt;
 
-    constexpr Duration max_kill_timeout = 30s;
     std::optional<Asked>& asked = run->second;
     if (signal != sigkill && !asked && !may_be_notice && judged(!is_kill_signal(*alloc, task, signal)))
       return wrong(fmt::format("is asked to stop with signal {}, which is not its kill_signal", signal));
     if (signal != sigkill && !asked)
-      asked = Asked{moment.now, std::min<Duration>(task.kill_timeout.value_or(5s), max_kill_timeout)};
+      asked = Asked{moment.now, std::min<Duration>(task.kill_timeout.value_or(5s), process.max_kill_timeout)};
     if (signal != sigkill || may_be_notice || task.kill_signal.ends_with("KILL")) return std::nullopt;
     if (asked && !may_be_over(moment.now, asked->at, asked->timeout))
       return wrong("is killed before its kill_timeout has elapsed");

@@ -83,7 +83,8 @@ struct Process {
   /// For a signal: the client's copy of the allocation, whose task events the servers may not have yet. It is null if
   /// the agent is down or does not have the allocation, and is valid only during the call.
   const model::Allocation* on_client = nullptr;
-  bool is_starting = false;  // the host has not finished starting it
+  bool is_starting = false;         // the host has not finished starting it
+  Duration max_kill_timeout = 30s;  // for a signal: the setting of the host's client
 };
 
 /// The actual state of the machines, which the servers may not know yet.

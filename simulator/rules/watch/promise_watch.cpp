@@ -150,6 +150,7 @@ void PromiseWatch::signalled(NodeId node, TrueTime, const core::world::TaskKey& 
   promises::Process process = process_of(node, key);
   if (const core::agent::Agent* const agent = cluster_.agent(node))
     process.on_client = agent->client()->alloc(key.alloc_id);
+  process.max_kill_timeout = cluster_.plan(node).config->client.max_kill_timeout;
   promises_.signalled(wall(), process, signal);
 }
 
