@@ -1,8 +1,8 @@
 # Tasks end in every way, and a restart policy is changed in place. The events and the times must follow the manual.
 name: task-endings
 about: >
-  The count of attempts resets after its interval, and mode "delay" waits for that. A restart of the agent does not
-  extend max_run_duration, after which no poststop task runs.
+  The count of attempts resets after its interval, and mode "delay" waits for that. A restart of the agent neither
+  ends that wait nor extends max_run_duration, after which no poststop task runs.
 cluster: {servers: 1, clients: 1}
 files:
   policy.nomad: |
@@ -81,10 +81,10 @@ tasks:
 timeline:
   - {at: 22s, run: endings.nomad}
   - {at: 22s, run: policy.nomad, id: rare, vars: {interval: 10s}}
+  - {at: 22s, run: policy.nomad, id: delayed, vars: {mode: delay, interval: 30s}}
   - {at: 22s, run: policy.nomad, id: raised}
   - {at: 33s, run: policy.nomad, id: raised, vars: {attempts: "3"}}
   - {at: 42s..44s, restart: client-1}
-  - {at: 46s, run: policy.nomad, id: delayed, vars: {mode: delay, interval: 12s}}
   - at: 51s
     operator: &endings >-
       job allocs -t '{{range .}}{{.TaskGroup}} {{.ClientStatus}}{{range $name, $task := .TaskStates}}; {{$name}}
@@ -95,7 +95,7 @@ timeline:
       - "sidecar complete; other[^;]*Main tasks in the group died[^;]*; sidecar[^;]*; tidy[^;]*Exit Code: 0"
       - "memory failed; memory[^;]*OOM Killed"
       - limit running
-  - at: 53s
+  - at: 52s
     operator: &policies "alloc status -t '{{range .}}{{.JobID}} {{.ClientStatus}} {{range .TaskStates}}{{.Restarts}}{{end}}, {{end}}'"
     says: [delayed pending 2, raised running 3]
   - {at: 54s, operator: *endings, says: limit complete, matches: "(?m)^limit.*; tidy(, Task received by client|, Building Task Directory|, Sent.*killing|, Task successfully killed)*$"}

@@ -1,13 +1,34 @@
 #include "core/client/task/task_runner.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/base/check.hpp"
+#include "core/model/event_details.hpp"
 #include "core/model/task_findings.hpp"
 
 namespace core::client {
 
 using model::TaskRunState;
+
+namespace {
+
+// What a restart of the agent has left of the restart policy's delay. The delay after a shutdown ends with the agent.
+Duration remaining_restart_delay(const model::TaskState& state, WallTime now) {
+  Duration delay{};
+  bool was_interrupted = false;
+  for (const model::TaskEvent& event : state.events) {
+    if (event.type == "Started") delay = {};
+    if (event.type == "Terminated") was_interrupted = event.details.contains(model::event_detail::interrupted);
+    if (event.type == "Restarting")
+      delay = std::exchange(was_interrupted, false) ? Duration{} : Duration{event.start_delay};
+  }
+  // A clock that was set back does not tell how much of it has passed.
+  if (delay <= Duration{} || now < state.last_restart) return {};
+  return std::max(Duration{}, delay - (now - state.last_restart));
+}
+
+}  // namespace
 
 TaskRunner::TaskRunner(Config config, Rng rng, const StoredTask& stored, bool waits_for_servers)
     : config_(std::move(config)),
@@ -106,9 +127,11 @@ TaskRunner::Deferred* TaskRunner::deferred() {
   return recovering == nullptr ? nullptr : &recovering->deferred;
 }
 
-void TaskRunner::on(Now, const Begin&, Effects& effects) {
+void TaskRunner::on(Now now, const Begin&, Effects& effects) {
   check(waiting(), "only a waiting task receives Begin");
-  launch(effects);
+  const Duration delay = remaining_restart_delay(state_, now.wall);
+  if (delay == Duration{}) return launch(effects);
+  life_ = Resting{now.instant + delay};
 }
 
 void TaskRunner::on(Now, const Prepared& event, Effects& effects) {
