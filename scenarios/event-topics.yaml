@@ -108,6 +108,8 @@ timeline:
   - {at: 44s, operator: "node eligibility -disable ${node}"}
   - {at: 45s, operator: "node drain -enable -yes -detach ${node}"}
   - {at: 47s, operator: "operator api -X PUT /v1/node/${node}/purge"}
+  # A late reader gets the last 100 changes in their order, although a worker formats so many.
+  - {at: 48s, for: 2s, operator: operator api /v1/event/stream, matches: '(?s)JobBatchDeregistered.*NodeDrain.*NodeDeregistration'}
 until: 51s
 expect:
   - {job: big, unplaced: true}

@@ -63,9 +63,14 @@ timeline:
     omits: [rotated, app/after]
   - {at: 49s..52s, operator: var put app/after word=three}
   - {at: 50s, operator: "alloc logs -f -stdout -tail -c 5 ${hello}", for: 20s, matches: '^(tick\n){3,6}$'}
+  - {at: 52s, operator: "operator api -X PUT /v1/client/allocation/${hello}/signal", input: '{"Signal": "SIGNONE"}', says: invalid signal}
+  - {at: 52s, operator: "operator api -X PUT /v1/client/allocation/${hello}/restart", input: '{"TaskName": "none"}', says: Could not find}
+  - {at: 52s, operator: "operator api /v1/client/allocation/${hello}/gc", says: not eligible}
   - {at: 53s, stop: hello}
   - {at: 53s, stop: rotated}
   - {at: 64s, restart: client-1}
   - {at: 74s, operator: "alloc logs ${rotated}", matches: '^first file\nsecond\nthe third file\n$'}
+  - {at: 75s, operator: "operator api /v1/client/allocation/${rotated}/gc"}
+  - {at: 78s, operator: "alloc logs ${rotated}", exit: 1, says: garbage collected}
 until: 86s
 require: [a job was stopped]

@@ -36,7 +36,7 @@ files:
           identity { env = true }
           identity {
             name         = "aws"
-            aud          = ["sts.example.test"]
+            aud          = ["sts.example.test", "s3.example.test"]
             env          = true
             ttl          = "1h"
             extra_claims = ["node"]
@@ -68,7 +68,7 @@ timeline:
       - '"extra_claims":{"team":"blue","where":"app/main/server"}'
       - '"extra_claims":{"node":"large in east","team":"blue","where":"app/main/server"}'
       - '"iss":"https://nomad.example.test","sub":"global:shop:app:main:server:default","aud":"nomadproject.io","nbf"'
-      - '"sub":"global:shop:app:main:server:aws","aud":"sts.example.test","exp":'
+      - '"sub":"global:shop:app:main:server:aws","aud":["sts.example.test","s3.example.test"],"exp":'
     matches: 'NOMAD_TOKEN=(\S+)'
     keep: own
   - {<<: *tokens, matches: 'NOMAD_TOKEN_aws=(\S+)', keep: foreign}

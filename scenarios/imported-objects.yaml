@@ -25,6 +25,11 @@ files:
             sticky = true
           }
         }
+        service {
+          name     = "work"
+          provider = "nomad"
+        }
+        scaling { max = 7 }
         task "main" {
           driver = "raw_exec"
           config { command = "/bin/${var.tag}" }
@@ -46,6 +51,7 @@ timeline:
   - {at: 21s, operator: acl policy apply reads parts/reads.policy.hcl}
   - {at: 21s, operator: operator scheduler set-config -scheduler-algorithm=spread -preempt-batch-scheduler=true}
   - {at: 21s, operator: volume create volume.hcl}
+  - {at: 21s, operator: acl auth-method create -name sso -type JWT -token-locality local -max-token-ttl 1h -config @parts/login.method.json}
   - {at: 22s, operator: acl role create -name readers -policy reads}
   - {at: 23s, operator: "acl token create -role-name readers -ttl 1h -t {{.SecretID}}", keep: member}
   - {at: 22s, operator: var put -namespace team app/word word=secret}
@@ -71,6 +77,8 @@ timeline:
   - {at: 45s, operator: "operator api -verbose -token ${member} /v1/jobs", says: [< 200, writer]}
   - {at: 45s, operator: var get -namespace team app/word, says: secret}
   - {at: 45s, operator: var list, says: app/lock, omits: later}
+  - {at: 45s, operator: acl auth-method info sso, says: "https://login.test/keys"}
+  - {at: 45s, operator: scaling policy list, says: writer}
   - {at: 45s, operator: namespace list, says: kept}
   - {at: 45s, operator: node pool list, says: edge}
   - {at: 45s, operator: operator scheduler get-config, matches: ['Algorithm += spread', 'Batch Scheduler += true']}

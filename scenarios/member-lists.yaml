@@ -15,6 +15,7 @@ timeline:
   - {at: 13s, operator: operator api /v1/status/leader, says: 10.0.0.1}
   - {at: 13s, operator: operator autopilot get-config, matches: ['MaxTrailingLogs += 300', 'ServerStabilizationTime += 2s']}
   - {at: 14s, operator: operator gossip keyring use ZmVkY2JhOTg3NjU0MzIxMA==}
+  - {at: 15s, operator: "operator api /v1/agent/keyring/list?relay-factor=1", says: ['MA==":3', 'Zg==":3']}
   - {at: 16s, operator: operator gossip keyring remove MDEyMzQ1Njc4OWFiY2RlZg==}
   - {at: 18s, operator: operator autopilot health, matches: ['Healthy: +true', 'FailureTolerance: +1']}
   - {at: 19s..20s, crash: server-3}

@@ -6,7 +6,7 @@ about: >
 cluster:
   servers: 1
   clients: 1
-  machine: {memory_mb: 1000}
+  machine: {memory_mb: 1000, devices: {nvidia/gpu/T4: {ids: [a, b, c], unhealthy: [c]}}}
   config:
     telemetry:
       publish_allocation_metrics: true
@@ -45,6 +45,8 @@ timeline:
       - 'client_unallocated_memory\S* 968\n'
       - 'client_allocated_cpu\S* 40\n'
       - 'client_allocations_running\S* 2\n'
+      - 'client_unallocated_devices\S* 2\n'
+      - 'client_unhealthy_devices\S* 1\n'
       - 'client_tasks_running\S* 2\n'
       - 'client_allocs_restart\S* 1\n'
       - 'client_allocs_memory_rss\S* 8(388608|\.388608e\+06)\n'

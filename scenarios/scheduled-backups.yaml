@@ -24,6 +24,10 @@ timeline:
     operator: monitor
     matches: '(?s)copied a backup: file=${third}.*copied a backup: file=${second}'
     omits: ["${first}", saved a backup]
+  # A reload makes a Raft snapshot due sooner.
+  - {at: 112s, operator: operator metrics -format=prometheus, omits: 'raft_snapshot_create_count{host="server-1"} 1'}
+  - {at: 113s, reload: server-1, config: {raft_snapshot_threshold: 1, raft_snapshot_interval: 1s}}
+  - {at: 117s, operator: operator metrics -format=prometheus, matches: 'raft_snapshot_create_count\S* [1-9]'}
   - {at: 117s, operator: operator problems}
   - {at: 118s, power_loss: server-1, for: 100ms}
   - {at: 121s, for: 10s, operator: monitor, omits: a backup}
