@@ -29,3 +29,4 @@ timeline:
   - {at: 126s, clock: servers + clients, step: 719h}
   - {at: 131s, operator: var list -namespace nomad-ingress, says: [hosts/shop, hosts/wiki]}
 until: 132s
+require: [a server restarted]

@@ -17,3 +17,4 @@ timeline:
 until: 121s
 expect:
   - {logs: failed to forward a query}
+require: [a DNS query was forwarded]

@@ -67,3 +67,4 @@ timeline:
 until: 95s
 expect:
   - {job: web, running: 1}
+require: [a server restarted]

@@ -30,3 +30,4 @@ expect:
   - {count_of: leader elected, is: 0, from: 20s}
   - {never: node down}
   - {job: hello, running: 1}
+  - {logs: configuration reloaded}
