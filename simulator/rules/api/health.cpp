@@ -54,10 +54,14 @@ void add_alloc_counts(const Survey& survey, const json::value& job, const json::
   // While the first version has replaced nothing, every allocation that has ended still counts.
   const bool is_first = at(job, "Version") == 0 && allocs.size() <= number_at(job, "TaskGroups.0.Count");
   const std::uint64_t failed = wanted.size() - running - pending - complete;
+  // Batch work that a drain's deadline has ended counts as failing, although it is stopped.
+  std::uint64_t cut_off = 0;
+  for (const json::value& alloc : passing(allocs, "DesiredStatus != run and ClientStatus != running"))
+    if (at(alloc, "DesiredTransition.CutOff") == true && at(alloc, "JobVersion") == at(job, "Version")) ++cut_off;
   out["Running"] = shown_running;
   out["Starting"] = starting;
   out["Failing"] =
-      std::clamp(number_at(shown, "Failing"), live_failing + (is_first ? failed : 0), live_failing + failed);
+      std::clamp(number_at(shown, "Failing"), live_failing + (is_first ? failed : 0), live_failing + failed + cut_off);
   out["Complete"] = is_first ? complete : std::min(number_at(shown, "Complete"), complete);
 }
 
