@@ -83,7 +83,8 @@ class StallSearch {
     if (const auto node = call_.state().node(alloc.node_id); node != nullptr && node->drain_strategy)
       changed_at(node->drain_strategy->started_at.unix_ns);
     if (alloc.server_terminal() || alloc.tasks_stopping) {
-      allow(time_to_shut_down(*group));
+      const auto runs = [](const auto& task) { return task.second.state == model::TaskRunState::running; };
+      if (std::ranges::any_of(alloc.task_states, runs)) allow(time_to_shut_down(*group));
       stopping_ = &alloc;
     } else if (model::serving_if_reachable(alloc) == model::Serving::checks_pending) {
       allow(longest_check_interval(*group));
