@@ -38,6 +38,32 @@ Duration time_to_shut_down(const model::TaskGroup& group) {
   return out;
 }
 
+bool is_download(const model::TaskEvent& event) {
+  return event.type == "Downloading Artifacts" || event.details.contains("image");
+}
+
+// Whether the allocation has not started, and its client only reports further reasons for the same wait.
+bool repeats_wait(const model::Allocation& alloc) {
+  if (alloc.client_status != model::ClientStatus::pending || alloc.server_terminal()) return false;
+  bool repeats = false;
+  for (const auto& [name, task] : alloc.task_states) {
+    if (task.started_at.is_set()) return false;
+    const std::vector<model::TaskEvent> events = events_of(task);
+    if (!events.empty() && is_download(events.back())) return false;
+    repeats = repeats || (events.size() > 1 && events.back().type == events[events.size() - 2].type);
+  }
+  return repeats;
+}
+
+// Whether the allocation has been stopped or has failed, and a poststop task of it is being retried.
+bool repeats_poststop(const model::Allocation& alloc, const model::TaskGroup& group) {
+  return alloc.terminal() && std::ranges::any_of(alloc.task_states, [&](const auto& task) {
+           const model::Task* const spec = group.find_task(task.first);
+           return task.second.restarts > 0 && task.second.state != model::TaskRunState::dead && spec != nullptr &&
+                  spec->lifecycle && spec->lifecycle->hook == "poststop";
+         });
+}
+
 class StallSearch {
  public:
   StallSearch(const Call& call, const model::Job& job, const Unfinished& left) : call_(call), job_(job), left_(left) {}
@@ -77,14 +103,15 @@ class StallSearch {
   }
 
   void note(const model::Allocation& alloc) {
-    changed_at(alloc.modify_time);
     const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
+    const bool is_in_poststop_loop = group != nullptr && repeats_poststop(alloc, *group);
+    changed_at(is_in_poststop_loop || repeats_wait(alloc) ? alloc.create_time : alloc.modify_time);
     if (alloc.client_terminal() || group == nullptr) return;
     if (const auto node = call_.state().node(alloc.node_id); node != nullptr && node->drain_strategy)
       changed_at(node->drain_strategy->started_at.unix_ns);
     if (alloc.server_terminal() || alloc.tasks_stopping) {
       const auto runs = [](const auto& task) { return task.second.state == model::TaskRunState::running; };
-      if (std::ranges::any_of(alloc.task_states, runs)) allow(time_to_shut_down(*group));
+      if (!is_in_poststop_loop && std::ranges::any_of(alloc.task_states, runs)) allow(time_to_shut_down(*group));
       stopping_ = &alloc;
     } else if (model::serving_if_reachable(alloc) == model::Serving::checks_pending) {
       allow(longest_check_interval(*group));
@@ -103,7 +130,7 @@ class StallSearch {
       const std::vector<model::TaskEvent> events = events_of(task);
       if (events.empty()) continue;
       const model::TaskEvent& last = events.back();
-      if (last.type == "Downloading Artifacts" || last.details.contains("image")) allow(max_download - max_stall);
+      if (is_download(last)) allow(max_download - max_stall);
       if (last_event_ && last_event_->time >= last.time) continue;
       starting_ = &alloc;
       task_ = name;
@@ -118,12 +145,19 @@ class StallSearch {
     return out;
   }
 
+  // A replacement may wait for the allocation before it, whose poststop task can fail again and again.
+  std::string predecessor_note() const {
+    const auto before = call_.state().alloc(starting_->previous_allocation);
+    if (before == nullptr || !before->server_terminal() || before->client_terminal()) return "";
+    return fmt::format(" It replaces allocation {:.8}, which has not stopped.", before->id);
+  }
+
   std::optional<Problem> explain() const {
     if (is_preparing_) return std::nullopt;  // that has a kind of its own
     if (last_event_)
-      return of_alloc(
-          *starting_, task_,
-          fmt::format("Task \"{}\" has not started. Its last event: {}", task_, last_event_->display_message));
+      return of_alloc(*starting_, task_,
+                      fmt::format("Task \"{}\" has not started.{} Its last event: {}", task_, predecessor_note(),
+                                  last_event_->display_message));
     if (starting_ != nullptr) return of_alloc(*starting_, "", "Its client has not reported on the allocation yet.");
     if (pending_ != nullptr) {
       const WallTime due = std::max(WallTime{pending_->modify_time}, pending_->wait_until);

@@ -338,6 +338,20 @@ TEST_F(Overview, ATaskThatDoesNotStartIsAProblemAfterAMinuteUnlessItDownloads) {
             R"(Task "t" has not started. Its last event: Waiting for the driver's plugin to start)");
 }
 
+TEST_F(Overview, ANewReasonForTheSameWaitIsNoProgress) {
+  fill();
+  register_app();
+  model::TaskState waiting;
+  waiting.events = {event_of("CSI Volume", "It is claimed by one allocation")};
+  model::Allocation alloc = *view.held.alloc(place(model::ClientStatus::pending, waiting));
+  now.wall = now.wall + 59s;
+  waiting.events.push_back(event_of("CSI Volume", "It is claimed by another"));
+  alloc.task_states["t"] = waiting;
+  ASSERT_EQ(apply(state::UpdateAllocsFromClient{{alloc}, {}, now.wall}).error, "");
+  now.wall = now.wall + 1s;
+  EXPECT_EQ(health().at_pointer("/Problems/0/Kind"), "stalled");
+}
+
 TEST_F(Overview, ADrainThatTheJobForbidsIsAProblemHoweverManyInstancesAreSteady) {
   fill();
   const Answer answer = write("PUT", "/v1/jobs", R"({"Job": {"ID": "app", "TaskGroups": [{"Name": "g", "Count": 20,
