@@ -223,6 +223,7 @@ class JobLook {
     const model::Allocation& alloc = *one.alloc;
     const model::TaskGroup& group = promises::spec_of(alloc);
     if (one.works) out_.milestones.push_back("works " + alloc.id);
+    if (one.works && alloc.client_terminal()) out_.milestones.push_back("is complete " + alloc.id);
     if (alloc.server_terminal()) {
       out_.milestones.push_back(fmt::format("stops {} {}", alloc.id, one.truth.has_process));
       if (!alloc.client_terminal()) note_stopping(one, group);

@@ -152,8 +152,21 @@ class SilenceRule final : public Rule {
         if (!world_.network().reaches(caller, instance.node) || !world_.network().reaches(instance.node, caller))
           out.waived = "no agent probes the link between a caller and an instance";
     }
+    if (std::ranges::all_of(visit.callers, [&](NodeId caller) { return is_down_and_ineligible(caller); }))
+      out.waived = "the node is ineligible";
     if (!is_wanted) out.waived = "no job is meant to offer the service";
     return out;
+  }
+
+  // Its tasks have been given up, but a hanging agent does not stop them.
+  bool is_down_and_ineligible(NodeId machine) const {
+    bool found = false;
+    state_.nodes("", [&](const auto& node) {
+      found = node->name == cluster_.name(machine) && node->status == core::model::NodeStatus::down &&
+              node->scheduling_eligibility != core::model::Eligibility::eligible;
+      return !found;
+    });
+    return found;
   }
 
   void follow(const Shortfall& shortfall, Spell& spell) {
