@@ -301,8 +301,11 @@ std::optional<Outcome> other_node(const Call& call, const std::string& node_id) 
 std::optional<Outcome> other_client(const Call& call) {
   const state::State* const state = call.view.state();
   const model::Node* const node = call.view.node();
-  // A server sends on only to the client that has the allocation.
-  if (state == nullptr) return call.request.forwarded ? std::nullopt : std::optional<Outcome>(ToLeader{});
+  if (state == nullptr) {
+    // A client needs no server for its own allocation. A server forwards only to the client that has the allocation.
+    if (call.view.alloc(call.id) != nullptr || call.request.forwarded) return std::nullopt;
+    return ToLeader{};
+  }
   const auto alloc = state->alloc(call.id);
   if (alloc == nullptr) {
     // A follower may not have heard of it yet; nor may this server of an allocation its own client runs.
