@@ -192,11 +192,14 @@ Outcome deployment_promote(Call& call) {
         return failure(
             400, fmt::format("can't promote task group \"{}\": the checks of canary {:.8} do not pass", name, id));
   }
-  state::PromoteDeployment command{what->deployment->id, std::move(*groups),
-                                   server::evaluation_of(*what->deployment, *what->job, call.now, call.rng),
-                                   call.now.wall};
-  auto answer = updated(command.eval, std::nullopt, call.query.pretty());
-  return Write{std::move(command), std::move(answer)};
+  model::Evaluation eval = server::evaluation_of(*what->deployment, *what->job, call.now, call.rng);
+  auto answer = updated(eval, std::nullopt, call.query.pretty());
+  // Groups that the deployment does not have are ignored. If none is left, the history must not show a promotion.
+  const auto is_deployed = [&](const std::string& name) { return what->deployment->task_groups.contains(name); };
+  if (!*all && std::ranges::none_of(*groups, is_deployed))
+    return Write{state::UpdateEvals{{std::move(eval)}, call.now.wall}, std::move(answer)};
+  return Write{state::PromoteDeployment{what->deployment->id, std::move(*groups), std::move(eval), call.now.wall},
+               std::move(answer)};
 }
 
 // Multi-region deployments are not supported.
