@@ -84,6 +84,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"service-moves-to-consul", "job gen-1: 1 allocation updated in place"},
         Found{"template-after-change-of-server", "the disk hangs on client-1"},
         Found{"unknown-group-promoted", "PUT /v1/deployment/promote/"},
+        Found{"unmount-on-dead-node", "client-1 is down, with 6 allocations"},
         Found{"watched-host-volume", "job gen-storage: 3 of 3 running"},
         Found{"watched-csi-volumes", "job gen-storage (namespace shop): 1 allocation stopped"},
         Found{"watched-csi-plugin", "job gen-storage: 1 allocation stopped"},

@@ -91,6 +91,16 @@ void CsiClaims::serve(Now now, const Caller& caller, const wire::rpc::CsiClaimWa
          error.empty() ? "the volume is being attached" : "controller publish: " + error, effects);
 }
 
+// A dead node does not answer, and its call would hold up the release until it times out.
+void CsiClaims::applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) {
+  Reconciler::applied(now, command, result, effects);
+  if (unmounts_.empty() || std::ranges::count(result.touched, state::Table::nodes, &state::Touched::table) == 0) return;
+  for (auto it = unmounts_.begin(); it != unmounts_.end();) {
+    const auto open = it++;
+    if (is_node_gone(state(), open->second.node_id)) unmounts_.extract(open).mapped().resume(now, {}, effects);
+  }
+}
+
 void CsiClaims::all_keys(VisitKey visit) {
   state().rows<state::CsiVolumes>("", [&](const auto& volume) {
     unsettled_claims(state(), volume, visit);
@@ -149,10 +159,20 @@ Decision CsiClaims::attach(Now now, const model::CsiVolume& volume, const model:
   return call_then_commit(wire::csi::controller_call(volume.plugin_id, "ControllerPublishVolume", request), change);
 }
 
-Decision CsiClaims::unmount(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim) const {
+Decision CsiClaims::unmount(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim) {
   auto change = moved_on(volume, claim, CsiClaimState::unmounted);
   if (is_node_gone(state(), claim.node_id)) return committed(now, std::move(change));
-  return call_then_commit({.operation = wire::rpc::VolumeOperation::unmount, .alloc_id = claim.alloc_id}, change);
+  Decision out =
+      call_then_commit({.operation = wire::rpc::VolumeOperation::unmount, .alloc_id = claim.alloc_id}, change);
+  out.call = [this, call = std::move(out.call), node_id = claim.node_id](Now at, const Decision::Resume& resume,
+                                                                         Effects& effects) {
+    unmounts_.emplace(++last_unmount_, OpenUnmount{node_id, resume});
+    const auto answered = [this, number = last_unmount_](Now then, Decision next, Effects& later) {
+      if (const auto open = unmounts_.extract(number)) open.mapped().resume(then, std::move(next), later);
+    };
+    call(at, answered, effects);
+  };
+  return out;
 }
 
 Decision CsiClaims::detach(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim) const {

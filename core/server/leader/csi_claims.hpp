@@ -6,6 +6,8 @@
 // Invariant: only one step runs at a time per volume and node, so a detach is never reordered with a later attach.
 #pragma once
 
+#include <map>
+
 #include "core/server/leader/reconciler.hpp"
 #include "core/wire/rpc/volume_call.hpp"
 
@@ -21,18 +23,27 @@ class CsiClaims : public Reconciler {
 
   using Hooks = parts::Hooks<wire::rpc::CsiClaimWanted>;
   void serve(Now now, const Caller& caller, const wire::rpc::CsiClaimWanted& body, Effects& effects);
+  void applied(Now now, const state::Command& command, const state::Applied& result, Effects& effects) override;
 
  private:
+  struct OpenUnmount {
+    std::string node_id;
+    Decision::Resume resume;
+  };
+
   void all_keys(VisitKey visit) override;
   void keys_of(const state::Touched& row, VisitKey visit) override;
   Decision decide(Now now, const std::string& key, Memory& memory) override;
 
   Decision attach(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim) const;
-  Decision unmount(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim) const;
+  Decision unmount(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim);
   Decision detach(Now now, const model::CsiVolume& volume, const model::CsiClaim& claim) const;
   /// Makes the volume call, and commits `change` if the call succeeds.
   Decision call_then_commit(const wire::rpc::VolumeCall& call, const state::ChangeCsiClaim& change) const;
   Decision failed(const state::ChangeCsiClaim& change, const std::string& error) const;
+
+  std::map<std::uint64_t, OpenUnmount> unmounts_;  // by number; at most one for each key
+  std::uint64_t last_unmount_ = 0;
 };
 
 }  // namespace core::server
