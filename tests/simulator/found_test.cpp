@@ -85,6 +85,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"template-after-change-of-server", "the disk hangs on client-1"},
         Found{"unknown-group-promoted", "PUT /v1/deployment/promote/"},
         Found{"unmount-on-dead-node", "client-1 is down, with 6 allocations"},
+        Found{"stopped-before-first-listing", "the agent of client-4 is stopped"},
         Found{"watched-host-volume", "job gen-storage: 3 of 3 running"},
         Found{"watched-csi-volumes", "job gen-storage (namespace shop): 1 allocation stopped"},
         Found{"watched-csi-plugin", "job gen-storage: 1 allocation stopped"},

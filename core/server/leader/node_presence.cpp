@@ -12,6 +12,21 @@ namespace {
 constexpr Duration quick_heartbeat_slack = 1s;  // a node may be silent for two intervals and this
 constexpr Duration time_to_reconnect = 5s;
 
+// A task that has just started may serve before its client has reported that.
+bool expects_services(const state::State& state, const model::Node& node) {
+  const auto has_native = [](const std::vector<model::Service>& services) {
+    return std::ranges::any_of(services, [](const model::Service& one) { return one.provider == "nomad"; });
+  };
+  bool out = false;
+  state.live_allocs_of_node(node.id, [&](const state::Ref<model::Allocation>& alloc) {
+    const model::TaskGroup* const group = alloc->job != nullptr ? alloc->job->find_group(alloc->task_group) : nullptr;
+    out = group != nullptr && !alloc->terminal() &&
+          (has_native(group->services) || std::ranges::any_of(group->tasks, has_native, &model::Task::services));
+    return !out;
+  });
+  return out;
+}
+
 }  // namespace
 
 // Quick heartbeats share the limit of all heartbeats, and end where they would be no quicker than the others.
@@ -77,7 +92,7 @@ bool NodePresence::announce(Now now, const model::Node& node, const wire::rpc::N
   else if (keeps_tasks)
     grace = is_own ? config.failover_ttl : by_heartbeat + config.min_ttl;
   const bool waits_long = grace > by_heartbeat + config.min_ttl;
-  if (!waits_long && !has_services(node)) return false;
+  if (!waits_long && !has_services(node) && !(keeps_tasks && expects_services(leader_.state(), node))) return false;
 
   // Work that is placed there would wait for the whole grace time. The agent's next registration takes this back. A
   // sole server places nothing while it is stopped, and must not find its node closed when it starts.
