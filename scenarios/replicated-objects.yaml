@@ -36,7 +36,8 @@ timeline:
   - {at: 40s, on: server-2, operator: node pool list, omits: edge}
   - {at: 40s, on: server-2, operator: acl policy list, omits: reads}
   - {at: 41s, on: server-2, operator: job stop -detach -purge -namespace team hello}
-until: 42s
+  - {at: 105s, on: server-2, operator: namespace list, omits: team}
+until: 106s
 expect:
   - {job: hello, region: away, unplaced: true}
 require: [a token was copied from another region, a saved state was restored]

@@ -53,13 +53,14 @@ void Replication::wake(Now now, Effects& effects) {
   wire::rpc::ApiForward request;
   request.method = "GET";
   request.target = std::string(shared_rows_route);
-  asked_ = seen_;
-  if (asked_) {
-    // An impossible index forces the table to be sent again.
-    const bool wants_namespaces = namespaces_again_ <= now.instant;
-    if (wants_namespaces) (*asked_)[place_of_namespaces] = UINT64_MAX;
-    request.target += "?index=1&seen=" + text_of(*asked_);
-    if (!wants_namespaces && namespaces_again_ != Instant::never())
+  if (seen_) {
+    if (namespaces_again_ <= now.instant) {
+      // An impossible index forces the table to be sent again, until a response has been applied.
+      (*seen_)[place_of_namespaces] = UINT64_MAX;
+      namespaces_again_ = Instant::never();
+    }
+    request.target += "?index=1&seen=" + text_of(*seen_);
+    if (namespaces_again_ != Instant::never())
       request.target += "&wait=" + describe::duration_text(namespaces_again_ - now.instant);
   }
   if (!config.token.empty()) request.headers["x-nomad-token"] = config.token;
@@ -73,11 +74,10 @@ void Replication::answered(Now now, const wire::rpc::Body& answer, Effects& effe
   const std::string& bytes = base::get<wire::rpc::ApiReply>(answer).body.data;
   const auto told = read_shared(bytes, known_level(leader_.config().level));
   if (!told) return failed(now, told.error(), effects);
-  SharedChanges changes = changes_to(leader_.state(), *told, asked_, now.wall);
+  SharedChanges changes = changes_to(leader_.state(), *told, seen_, now.wall);
   left_.assign(std::make_move_iterator(changes.commands.begin()), std::make_move_iterator(changes.commands.end()));
   next_ = told->indexes;
   leader_.count("nomad.replication.rows", changes.rows);
-  if (namespaces_again_ <= now.instant) namespaces_again_ = Instant::never();
   if (!changes.in_use.empty()) {
     namespaces_again_ = now.instant + pause_for_jobs;
     log(effects, world::LogLevel::warn, "nomad",

@@ -27,7 +27,6 @@ class Replication : public Duty {
   Leader& leader_;
   Instant ask_at_ = Instant::never();
   std::optional<SharedIndexes> seen_;            // the indexes replicated so far
-  std::optional<SharedIndexes> asked_;           // the indexes sent with the last query
   Instant namespaces_again_ = Instant::never();  // retry time for deleted namespaces that still have jobs
   // The remaining commands from a response, and the indexes reached once they are applied.
   std::deque<state::Command> left_;
