@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "core/model/one_off.hpp"
+#include "core/server/leader/ingress/records.hpp"
 #include "simulator/rules/jobs/row_changes.hpp"
 
 namespace simulator::promises {
@@ -142,7 +143,13 @@ class Implications {
     const bool is_by_request = change_.allocs.size() == 1 && !writes_to(change_, core::state::Table::rebalances) &&
                                adds_eval(model::EvalTrigger::alloc_stop) && !is_migrating(*before) &&
                                past_.last_asked("/v1/allocation/" + after.id + "/stop");
-    add(Kind::alloc_stopped, *after.job, is_by_request).detail = after.id;
+    const auto is_impaired = [&](const State& state) {
+      const auto node = state.node(after.node_id);
+      return node != nullptr && !node->impairment.empty();
+    };
+    const bool is_required =
+        is_by_request && !excused("the leader moves allocations off an impaired node", change_.was_right(is_impaired));
+    add(Kind::alloc_stopped, *after.job, is_required).detail = after.id;
   }
 
   void of_node(const model::Node& before, const Ref<model::Node>& after) {
@@ -179,6 +186,10 @@ class Implications {
                              !change_.was_right([](const State& state) { return !state.keeps_full_history(); });
     ImpliedEntry& entry = add(after != nullptr ? Kind::variable_written : Kind::variable_deleted, variable.namespace_,
                               variable.path, is_required);
+    if (excused("the leader deletes the ingress's records",
+                after == nullptr && variable.namespace_ == core::server::ingress::own_namespace &&
+                    variable.path.contains('/')))
+      entry.is_required = false;
     entry.has_author = true;
     entry.from = before != nullptr ? static_cast<std::int64_t>(before->modify_index) : 0;
   }

@@ -1,4 +1,5 @@
 // KEPT: what an operator has set stays set until an operator changes it.
+#include "core/server/leader/ingress/records.hpp"
 #include "simulator/rules/jobs/list.hpp"
 
 namespace simulator::promises {
@@ -41,7 +42,9 @@ struct Kept final : Promise {
       if (before && after && before->status == model::DeploymentStatus::paused)
         keep(after->status == model::DeploymentStatus::running, "the pause of ", "/v1/deployment/pause/", after->id);
     for (const auto& [before, after] : change.variables)
-      if (before) keep(!after, "the variable ", "/v1/var/", before->path);
+      if (!after && !excused("the leader deletes the ingress's records",
+                             before->namespace_ == core::server::ingress::own_namespace && before->path.contains('/')))
+        keep(true, "the variable ", "/v1/var/", before->path);
     const std::uint64_t configured = change.before.scheduler_config().modify_index;
     keep(configured > 0 && configured != change.after.scheduler_config().modify_index, "the scheduler's configuration",
          "/v1/operator/");
