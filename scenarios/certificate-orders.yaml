@@ -28,5 +28,8 @@ timeline:
   - {at: 121s, stop: site, purge: true}
   - {at: 126s, clock: servers + clients, step: 719h}
   - {at: 131s, operator: var list -namespace nomad-ingress, says: [hosts/shop, hosts/wiki]}
-until: 132s
+  - {at: 132s, clock: servers + clients, step: 2h}
+  - {at: 133s, restart: server-1}
+  - {at: 142s, operator: var list -namespace nomad-ingress, says: hosts/wiki, omits: shop_}
+until: 143s
 require: [a server restarted]

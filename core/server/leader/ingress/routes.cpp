@@ -78,6 +78,8 @@ void add_declarations(const Ledger& ledger, const model::Job& job, Offers& offer
 
 void release_if_abandoned(Ledger& ledger, const Record& host) {
   if (!ledger.has_come(host.row->modify_time + unused_name_lifetime)) return;
+  // An order ends first, or the record of its failure would outlive the name.
+  if (!ledger.at(path_of("orders", host.text("name"))).text("alloc").empty()) return;
   bool is_kept = false;  // by a job that is stopped, or scaled to zero
   ledger.state.scan_jobs(host.text("namespace"), "", [&](const model::Job& job, const auto& /*owner*/) {
     return !(is_kept = declares(job, host.text("name")));
