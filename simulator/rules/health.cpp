@@ -25,7 +25,9 @@ void Health::look(const Cluster& cluster) {
     // When nobody runs, nobody looks.
     if (runs_[from] && well_[from] != TrueTime::never()) well_[from] = std::max(well_[from], world.runs_since(from));
     const io_sim::DiskFaults& disk = world.disk(from).faults();
-    note(prompt_[from], !disk.is_frozen && (disk.hang == 0 || disk.hang_for.quantile(0.999) <= prompt_write));
+    const bool can_write = disk.capacity_bytes == io_sim::DiskFaults::no_end && !disk.is_frozen && !disk.is_read_only &&
+                           !disk.no_descriptors;
+    note(prompt_[from], can_write && (disk.hang == 0 || disk.hang_for.quantile(0.999) <= prompt_write));
     for (NodeId to = 0; to < servers_; ++to) {
       note(open_[from * servers_ + to], all_open || world.network().reaches(from, to));
       const io_sim::Link& link = world.network().link(from, to);

@@ -87,6 +87,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"unmount-on-dead-node", "client-1 is down, with 6 allocations"},
         Found{"stopped-before-first-listing", "the agent of client-4 is stopped"},
         Found{"moved-after-refused-stop", "refused: the leader cannot write its log"},
+        Found{"transfer-to-isolated-server", "server-2 is elected leader of term 4"},
         Found{"watched-host-volume", "job gen-storage: 3 of 3 running"},
         Found{"watched-csi-volumes", "job gen-storage (namespace shop): 1 allocation stopped"},
         Found{"watched-csi-plugin", "job gen-storage: 1 allocation stopped"},

@@ -56,7 +56,9 @@ bool Steady::could_succeed(const Transfer& transfer) const {
   const auto target = std::find(ids_.begin(), ids_.end(), transfer.to);
   return target != ids_.end() && in_core(transfer.configuration, transfer.from, since) &&
          health_.meet_since(static_cast<NodeId>(transfer.from), static_cast<NodeId>(target - ids_.begin()), since) &&
-         !excused("a slow disk delays the votes",
+         !excused("the target does not reach a majority",
+                  !in_core(transfer.configuration, static_cast<std::size_t>(target - ids_.begin()), since)) &&
+         !excused("a slow or failing disk delays the votes",
                   !has_prompt_disks(transfer, std::max(since, transfer.at - transfer.most)));
 }
 
