@@ -38,6 +38,7 @@ class WayByDns final : public VisitorWay {
 
  private:
   static constexpr core::Duration resolver_timeout = std::chrono::seconds(5);
+  static constexpr core::Duration time_to_retry_rules = std::chrono::seconds(10);
   static constexpr core::Duration time_to_store = std::chrono::seconds(10);
 
   struct Machine {
@@ -45,6 +46,7 @@ class WayByDns final : public VisitorWay {
     std::string boot_id{};
     TrueTime stored{};  // what `caller.knows` falls back to when the machine starts again
     TrueTime hung_at{};
+    checkers::Deadline has_rules{};  // the agent needs descriptors to run nft
   };
   struct Query {
     Visit visit;
@@ -87,7 +89,11 @@ class WayByDns final : public VisitorWay {
     const std::string boot_id = world_.host(node).boot_id();
     if (std::exchange(machine.boot_id, boot_id) != boot_id) machine.caller.knows.at = machine.stored;
     if (world_.is_paused(node)) machine.hung_at = world_.now();
-    scene_.catch_up(machine.caller, scene_.conditions.agent_ready(node), {}, "DNS is behind the servers");
+    if (uses_short_name() && world_.disk(node).faults().no_descriptors)
+      machine.has_rules = {world_.now() + time_to_retry_rules, "the agent cannot write its rules"};
+    checkers::Deadline ready = scene_.conditions.agent_ready(node);
+    ready.extend(machine.has_rules);
+    scene_.catch_up(machine.caller, ready, {}, "DNS is behind the servers");
     if (scene_.conditions.disk_ready(node).at + time_to_store <= world_.now())
       machine.stored = world_.now() - time_to_store;
     return machine;

@@ -93,10 +93,12 @@ void MachineConditions::look_at_stop(NodeId node, bool is_alone) {
     return;
   }
   Stop& stop = *machine.stop;
-  if (std::exchange(stop.has_ended, true) || !world_.exited(node) || cluster_.has_left(node) || stop.grace == 0s)
-    return;
-  if (!stop.machine_stops) machine.possible_grace_ends = looked_ + stop.grace;
-  if (!is_alone || !has_quorum_ || disturbed_at_ + time_to_elect > stop.at ||
+  if (std::exchange(stop.has_ended, true) || cluster_.has_left(node) || stop.grace == 0s) return;
+  // An agent may die after its announcement, while it waits for the response.
+  const bool has_exited = world_.exited(node).has_value();
+  if (!stop.machine_stops && (has_exited || previous_look_ < stop.at + time_to_shut_down))
+    machine.possible_grace_ends = looked_ + stop.grace;
+  if (!has_exited || !is_alone || !has_quorum_ || disturbed_at_ + time_to_elect > stop.at ||
       machine.ready.at + time_to_elect > stop.at + time_to_reconnect)
     return;
   machine.has_shut_down = stop.machine_stops;
@@ -166,6 +168,11 @@ void MachineConditions::look_at_contact(NodeId node) {
   // The servers act as soon as a grace ends, which may be before the next look.
   if (!machine.is_heard && machine.grace_ends <= looked_ + look_interval)
     machine.suspected.extend({back, "no server hears the instance's agent"});
+}
+
+bool MachineConditions::is_shutting_down(NodeId node) const {
+  const std::optional<Stop>& stop = machines_[node].stop;
+  return stop && stop->machine_stops && looked_ < stop->at + time_to_shut_down;
 }
 
 Deadline MachineConditions::time_to_notice(NodeId node) const {

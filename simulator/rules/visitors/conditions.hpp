@@ -34,6 +34,8 @@ class MachineConditions {
   /// Until this time, the servers may take the machine for dead, because no server has heard its agent.
   const Deadline& suspected(NodeId node) const { return machines_[node].suspected; }
   bool is_heard(NodeId node) const { return machines_[node].is_heard; }
+  /// Whether its agent has just been told that the machine shuts down. Its tasks may still run.
+  bool is_shutting_down(NodeId node) const;
   /// Whether its agent is stopped, must have announced that, and is within its grace.
   bool is_in_grace(NodeId node) const { return machines_[node].grace_ends > looked_; }
   /// Whether the servers may still take its agent for stopped, and so need not notice the machine's death.

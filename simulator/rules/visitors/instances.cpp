@@ -221,7 +221,7 @@ void VisitedServices::look_at_row(VisitedInstance& instance, const core::model::
   const bool is_fair = suspected.at > now || instance.doubted.at > now;
   instance.doubted.postpone(previous_look_, conditions_.agent_ready(instance.node));
   instance.doubted.extend(suspected);
-  instance.is_unheard = !conditions_.is_heard(instance.node);
+  instance.is_unheard = !conditions_.is_heard(instance.node) && !conditions_.is_shutting_down(instance.node);
   if (row != nullptr && !row->server_terminal()) instance.is_stopped_unheard = conditions_.is_in_grace(instance.node);
   const auto offers_it = [&] {
     bool found = false;

@@ -37,7 +37,7 @@ struct VisitedInstance {
   Deadline removed{TrueTime::never(), "the list also has instances that do not serve"};
   /// The servers have marked it as lost or unknown, although they could hear its agent or knew of its stop.
   bool is_abandoned = false;
-  bool is_unheard = false;          // its agent is away or cut off
+  bool is_unheard = false;          // its agent is away or cut off, but not for a shutdown of the machine
   bool is_stopped_unheard = false;  // its agent was in its grace already when the servers stopped it
 
   /// Whether it answers those who reach it.
