@@ -23,10 +23,11 @@ struct LeaderAtWork {
   const core::server::Config& config;
   core::Now now;  // by its own clocks
   std::uint64_t term = 0;
-  std::uint32_t level = 0;   // all servers support it
-  bool is_idle = true;       // all of its log is applied, and no evaluation or plan is under way
-  bool is_well = true;       // it has run at full speed since the last look
-  bool calls_others = true;  // it has the duties that call Vault or a CSI plugin
+  std::uint32_t level = 0;       // all servers support it
+  bool is_idle = true;           // all of its log is applied, and no evaluation or plan is under way
+  bool is_well = true;           // it has run at full speed since the last look
+  bool calls_others = true;      // it has the duties that call Vault or a CSI plugin
+  core::Duration clock_shift{};  // of its wall clock since the last look; needed only in a new term
 };
 
 class Rest {

@@ -21,6 +21,14 @@ class RestWatch final : public Rule {
   Wrong at_intervals(const Round& round) override {
     const TrueTime last_round = std::exchange(last_round_, round.at);
     const auto node = round.cluster.established_leader(region_);
+    core::Duration clock_shift{};
+    clock_errors_.resize(round.cluster.servers());
+    for (NodeId server = 0; server < clock_errors_.size(); ++server) {
+      const core::Duration error = round.cluster.world().clock_reading(server).wall -
+                                   core::WallTime{io_sim::world_began_unix_ns + round.cluster.world().now().ns};
+      if (server == node) clock_shift = error - clock_errors_[server];
+      clock_errors_[server] = error;
+    }
     if (!node) return std::nullopt;
     const core::server::Server& server = *round.cluster.server(*node);
     const core::raft::Raft& raft = *server.raft();
@@ -37,12 +45,14 @@ class RestWatch final : public Rule {
          .level = level,
          .is_idle = raft.last_index() == raft.commit_index() &&
                     stats.broker_ready + stats.broker_waiting + stats.broker_unacked + stats.plan_queue == 0,
-         .is_well = round.health.well_since(*node, last_round)});
+         .is_well = round.health.well_since(*node, last_round),
+         .clock_shift = clock_shift});
   }
 
  private:
   std::size_t region_;
   TrueTime last_round_;
+  std::vector<core::Duration> clock_errors_;  // by server, at the last round
   Rest rest_;
 };
 
