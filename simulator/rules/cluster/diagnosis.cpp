@@ -11,6 +11,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/model/one_off.hpp"
+#include "core/trust/authority.hpp"
 #include "simulator/rules/api/values.hpp"
 #include "simulator/rules/checker.hpp"
 #include "simulator/rules/jobs/room.hpp"
@@ -69,7 +70,8 @@ class DiagnosisRule final : public Rule {
 
   std::optional<Violation> server_handled(const Handled& step) override {
     const auto* const request = core::base::get_if<core::world::ApiRequested>(&step.event);
-    if (request != nullptr && (request->target == health_question || request->target == overview_question)) {
+    if (request != nullptr && (request->target == health_question || request->target == overview_question) &&
+        !excused("the token may not see every job", has_other_token(*request))) {
       std::erase_if(open_, [&](const auto& one) { return life(std::get<0>(one.first)) != std::get<1>(one.first); });
       open_[{step.node, life(step.node), request->request}] = {request->target == health_question, step.at, committed_,
                                                                step.node};
@@ -95,6 +97,12 @@ class DiagnosisRule final : public Rule {
     core::state::State state;
     NodeId node = 0;
   };
+
+  bool has_other_token(const core::world::ApiRequested& request) const {
+    const std::string token = cluster_.operator_token();
+    const auto shown = request.headers.find("x-nomad-token");
+    return !token.empty() && (shown == request.headers.end() || shown->second != token);
+  }
 
   std::uint64_t life(NodeId node) const { return cluster_.world().life(node); }
   core::Duration answer_time() const { return cluster_.world().now() - asked_.at; }
@@ -329,6 +337,17 @@ class DiagnosisRule final : public Rule {
     return std::nullopt;
   }
 
+  bool has_successor(const core::model::Node& old) const {
+    const bool has_unique_names = core::trust::trust_of(committed_) != nullptr;
+    bool found = false;
+    committed_.nodes("", [&](const auto& other) {
+      found = other->name == old.name && (has_unique_names || other->http_addr == old.http_addr) &&
+              (other->status == core::model::NodeStatus::ready || other->status_updated_at > old.status_updated_at);
+      return !found;
+    });
+    return found;
+  }
+
   Wrong judge_overview(const Shown& overview) {
     if (Wrong wrong = judge_machines(overview)) return wrong;
     std::map<std::string, const Shown*> cause_of_node;
@@ -340,7 +359,8 @@ class DiagnosisRule final : public Rule {
     std::vector<core::state::Ref<core::model::Node>> down;
     committed_.nodes("", [&](const auto& node) {
       if (node->status == core::model::NodeStatus::down && asked_.state.node(node->id) == node &&
-          node->scheduling_eligibility == core::model::Eligibility::eligible)
+          node->scheduling_eligibility == core::model::Eligibility::eligible &&
+          (cause_of_node.contains(node->id) || !excused("its machine has registered again", has_successor(*node))))
         down.push_back(node);
       return true;
     });

@@ -189,10 +189,16 @@ class TrueRecords final : public Promise {
     auto old = before.begin();
     for (const model::NodeEvent& event : after) {
       if (event.create_index == change.after.index()) break;
-      for (; old != before.end() && (old->create_index != event.create_index || old->message != event.message); ++old)
-        if (is_of_leader(*old) && &event != after.data()) return "drops an event that is not its oldest";
-      if (old == before.end() || old->timestamp != event.timestamp) return "rewrites its events";
-      ++old;
+      // One registration can bring the same message several times.
+      const auto is_same = [&](const model::NodeEvent& one) {
+        return one.create_index == event.create_index && one.message == event.message &&
+               one.timestamp == event.timestamp;
+      };
+      const auto kept = std::find_if(old, before.end(), is_same);
+      if (kept == before.end()) return "rewrites its events";
+      if (&event != after.data() && std::any_of(old, kept, is_of_leader))
+        return "drops an event that is not its oldest";
+      old = kept + 1;
     }
     return std::any_of(old, before.end(), is_of_leader) ? Wrong("drops its newest event") : Wrong();
   }

@@ -93,6 +93,8 @@ class AsAsked final : public Promise {
  public:
   using Promise::Promise;
 
+  void restored(const Moment& moment) override { restored_at_ = moment.state.index(); }
+
   Wrong changed(const Change& change) override {
     for (const auto& [before, after] : change.jobs) {
       if (after == nullptr) continue;
@@ -114,13 +116,16 @@ class AsAsked final : public Promise {
   }
 
  private:
-  static Wrong judge_file(const Change& change, const model::Job& job) {
+  Wrong judge_file(const Change& change, const model::Job& job) const {
     const auto source = change.after.row<core::state::JobSources>(core::state::JobVersions::key(job));
     if (source == nullptr || source->variables != "generated") return std::nullopt;
     json::object wanted = with_defaults(json::parse(source->source).as_object());
     if (job.stop) wanted.erase("Stop");
     if (excused("a scaled version keeps its file", change.after.scaling_events(job.namespace_, job.id) != nullptr))
       for (json::value& group : wanted.at("TaskGroups").as_array()) group.as_object().erase("Count");
+    // The groups have their own copies of the block, which are still compared.
+    if (excused("Nomad's snapshots drop most of a job's update block", job.create_index <= restored_at_))
+      wanted.erase("Update");
     const json::value stored = core::describe::to_json(job);
     const Wrong path = first_missing(wanted, core::describe::LooseJson(stored));
     return judged(path.has_value()) ? Wrong("is stored with Job" + *path) : Wrong();
@@ -200,6 +205,8 @@ class AsAsked final : public Promise {
     });
     return skips;
   }
+
+  std::uint64_t restored_at_ = 0;  // index of the last restored state
 };
 
 }  // namespace

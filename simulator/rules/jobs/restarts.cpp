@@ -60,7 +60,9 @@ class Restarts final : public Promise {
       if (before == nullptr || after == nullptr || before->client_terminal()) continue;
       for (const auto& [name, state] : after->task_states)
         if (const auto runs = runs_.find({after->id, name}); runs != runs_.end() && gave_up(state))
-          if (runs->second.is_plain && runs->second.version == after->job->version && has_attempts(*after, name, state))
+          if (runs->second.is_plain && runs->second.version == after->job->version &&
+              has_attempts(*after, name, state) &&
+              !excused("a stopped allocation cannot mount its CSI volume again", may_have_lost_claim(*after, state)))
             return fmt::format("task {} of {} is not restarted although its policy allows it", name, title_of(*after));
     }
     return std::nullopt;
@@ -118,6 +120,13 @@ class Restarts final : public Promise {
       return cause.reason == model::EventReason::secrets_failed && model::provider_failed.matches(cause.subject);
     });
     return has("Not Restarting") && has("Terminated") && !has("Driver Failure") && !has_no_secret;
+  }
+
+  // A restarted agent claims its CSI volumes again. The manual: "A poststop task fails if its allocation has
+  // lost its claim".
+  static bool may_have_lost_claim(const model::Allocation& alloc, const model::TaskState& state) {
+    return alloc.terminal() && std::ranges::count(state.events, "Setup Failure", &model::TaskEvent::type) > 0 &&
+           std::ranges::any_of(spec_of(alloc).volumes, [](const auto& volume) { return volume.second.type == "csi"; });
   }
 
   static bool has_attempts(const model::Allocation& alloc, const std::string& name, const model::TaskState& state) {
