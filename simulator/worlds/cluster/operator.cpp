@@ -6,7 +6,7 @@ namespace {
 // Nomad answers 500 to what a job file has wrong, too.
 bool is_refusal(const std::string& body) {
   return body.find("validation failed") != std::string::npos || body.find("rror parsing") != std::string::npos ||
-         body.find("error occurred") != std::string::npos;
+         body.find("error occurred") != std::string::npos || body.contains("is not allowed to run in node pool");
 }
 
 }  // namespace

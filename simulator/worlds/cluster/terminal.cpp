@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "core/base/text.hpp"
+
 namespace simulator {
 namespace {
 
@@ -15,8 +17,7 @@ core::world::ApiRequested request_of(std::string method, const std::string& url,
   const auto path = url.find('/', scheme == std::string::npos ? 0 : scheme + 3);
   core::world::ApiRequested out{
       {}, std::move(method), path == std::string::npos ? "/" : url.substr(path), {}, std::move(body)};
-  if (const auto shown = headers.find("X-Nomad-Token"); shown != headers.end())
-    out.headers["x-nomad-token"] = shown->second;
+  for (const auto& [name, value] : headers) out.headers[core::base::lower_case(name)] = value;
   return out;
 }
 
