@@ -10,6 +10,7 @@ timeline:
   - {at: 28s, run: ../jobs/private-caller.nomad}
 visitors:
   api: {service: api, via: name, job: caller}
-  own: {service: api, via: name, job: api}
+  # The machines learn of the first instance some milliseconds apart, so the first success is too early to count from.
+  own: {service: api, via: name, job: api, from: 28s}
   db: {service: db, via: name, job: api}
 settle: 8m
