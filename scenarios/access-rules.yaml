@@ -89,7 +89,7 @@ timeline:
   - {at: 15s, operator: 'operator api -token ${ada} /v1/evaluations?namespace=*', says: web, omits: secret}
   - {at: 15s, operator: 'operator api -token ${ada} /v1/deployments?namespace=*', says: web, omits: secret}
   - {at: 15s, operator: 'operator api -token ${ada} /v1/jobs/statuses?namespace=*', says: web, omits: secret}
-  - {at: 15s, operator: 'operator api -token ${ada} /v1/jobs/health?namespace=*&waits=true', says: web, omits: secret}
+  - {at: 15s, operator: 'operator api -token ${ada} /v1/jobs/health?namespace=*', says: web, omits: secret}
   - {at: 15s, operator: 'operator api -token ${ada} /v1/node/${node}/allocations', says: web, omits: secret}
   - {at: 15s, operator: 'operator api -token ${ada} /v1/nodes/topology?jobs=true', says: web, omits: secret}
   - {at: 15s, operator: 'operator api -token ${ada} /v1/history?namespace=*&type=all', says: web, omits: secret}
