@@ -87,6 +87,18 @@ bool awaits_verdict(const state::State& state, const model::Job& job, const mode
   return awaits;
 }
 
+// Whether the system job's update evaluates it again anyway, at the verdict on an allocation that is under way.
+bool system_update_goes_on(const state::State& state, const model::Job& job) {
+  const auto deployment = state.latest_deployment(job.namespace_, job.id);
+  if (!job.is_system() || deployment == nullptr) return false;
+  bool goes_on = false;
+  state.allocs_of_job(job.namespace_, job.id, [&](const state::Ref<model::Allocation>& alloc) {
+    goes_on = alloc->deployment_id == deployment->id && !alloc->terminal() && !alloc->health().has_value();
+    return !goes_on;
+  });
+  return goes_on;
+}
+
 // Whether the plan places an allocation that a running deployment would wait for until its deadline.
 bool advances_update(const state::State& state, const model::Plan& plan) {
   return std::ranges::any_of(plan.placements, [&](const model::Allocation& placed) {
@@ -150,7 +162,8 @@ Deletions::Lost Deletions::lost_by(std::string_view namespace_, std::string_view
 bool Deletions::excuse(const state::State& state, const model::Job& job, const model::Plan& plan) const {
   const Lost lost = lost_by(job.namespace_, job.id);
   return excused("an operator has deleted its evaluation", lost.due_evaluation) ||
-         excused("an instance's last allocation was collected", lost.last_allocation && !advances_update(state, plan));
+         excused("an instance's last allocation was collected",
+                 lost.last_allocation && (!advances_update(state, plan) || system_update_goes_on(state, job)));
 }
 
 bool Deletions::excuse(const state::Command& command) const {
