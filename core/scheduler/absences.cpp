@@ -106,13 +106,21 @@ void Absences::find_in_service_job(const AllocList& present, const AllocList& ab
            });
   };
   // An allocation on a disconnected node counts for `distinct_property` until it is lost, even once it is replaced.
-  const auto find_room = [&] {
+  const auto find_room = [&](const model::Job& version) {
     AllocList kept = staying_;
     for (const model::Allocation* const one : allocs)
       if (one->index() < group_.count && claim_of(*one).standing == Standing::away) kept.push_back(one);
-    return kept.size() == staying_.size() ? room() : room_with(state_, job_, *version_, group_, kept);
+    return kept.size() == staying_.size() && &version == version_ ? room()
+                                                                  : room_with(state_, job_, version, group_, kept);
   };
-  std::optional<Room> found;
+  // Like RepairVersions, a held deployment replaces an allocation with its own version.
+  const auto version_for = [&](const model::Allocation* alloc) -> const model::Job& {
+    if (!is_held || alloc == nullptr || alloc->job == nullptr) return *version_;
+    const bool keeps_version = is_older(*alloc, job_) && (rollout.part_of(group_).canarying() ||
+                                                          needs_replacement(*alloc->job, job_, group_.name));
+    return keeps_version ? *alloc->job : job_;
+  };
+  std::map<std::uint64_t, Room> rooms;  // by the version's job_modify_index
   for (const auto& [index, alloc] : newest) {
     Absence& absence = all_.emplace_back(index, alloc);
     if (alloc != nullptr)
@@ -124,8 +132,10 @@ void Absences::find_in_service_job(const AllocList& present, const AllocList& ab
     // Only a blocked evaluation makes the leader follow the other nodes. Without one, the delay's end decides.
     if (absence.reason == delayed && !is_blocked) continue;
     if (!absence.can_come() || is_back) continue;
-    if (!found) found = find_room();
-    if (found != Room::possible) absence.reason = found == Room::own_job ? own_job : no_node;
+    const model::Job& version = version_for(alloc);
+    const auto [found, is_first] = rooms.try_emplace(version.job_modify_index);
+    if (is_first) found->second = find_room(version);
+    if (found->second != Room::possible) absence.reason = found->second == Room::own_job ? own_job : no_node;
   }
 }
 

@@ -161,10 +161,10 @@ void Roster::leave_out(const model::Allocation& alloc) {
 }
 
 // A stand-in costs nothing, so it stays for any instance. A migration without a node would only stop allocations.
-bool Roster::is_awaited(const Absence& absence) const {
+bool Roster::is_awaited(const Absence& absence) {
   using enum Absence::Reason;
   if (absence.can_come() || policy_.keeps_count) return true;
-  if (absence.reason == no_node) return policy_.moves;
+  if (absence.reason == no_node) return policy_.moves && absences_->room() == Room::no_node;
   if (absence.reason != failed) return false;
   return instances().at(absence.alloc->id).is_under_way ||
          (policy_.tries_templates && has_failed_in_turn(view_.state, *absence.alloc));

@@ -110,7 +110,7 @@ class Roster {
   bool starts_first(const model::Allocation& alloc);
   bool is_at_full_strength();
   void look_at_absences();
-  bool is_awaited(const Absence& absence) const;
+  bool is_awaited(const Absence& absence);
   std::optional<Obstacle> reason_to_keep_last(const model::Allocation& alloc);
 
   View view_;

@@ -32,6 +32,20 @@ bool may_stay_unreplaced(const State& state, const model::Allocation& alloc) {
          (deployment != nullptr && deployment->status == model::DeploymentStatus::failed && health_of(alloc) != true);
 }
 
+// A held deployment replaces an allocation with its own version, which may have no node although another version has.
+bool has_version_without_node(const State& state, const Group& group, const model::Allocation& alloc) {
+  const auto has_node = [&](const model::Allocation& one) {
+    return has_ready_node(state,
+                          [&](const model::Node& node) { return may_run_on(*one.job, spec_of(one), node) != false; });
+  };
+  const auto deployment = state.latest_deployment(group.job->namespace_, group.job->id);
+  if (deployment == nullptr || deployment->status == model::DeploymentStatus::successful ||
+      (deployment->status == model::DeploymentStatus::running && !awaits_promotion(*deployment, group.spec->name)))
+    return false;
+  return !has_node(alloc) &&
+         std::ranges::any_of(group.allocs, [&](const Alloc& one) { return is_live(*one) && has_node(*one); });
+}
+
 // Whether the index may be new, and the deployment does not fill it yet.
 bool awaits_deployment(const State& state, const Group& group, std::int64_t index) {
   const auto deployment = state.latest_deployment(group.job->namespace_, group.job->id);
@@ -94,7 +108,8 @@ GivenUp given_up(const Change& change, const State& state, const Group& group, b
       stand_ins += is_reported_serving(state, *one) && later != nullptr && !later->server_terminal() ? 1 : 0;
     else if (is_live(*one) && is_on_ready_node(state, *one))
       present.insert(one->index());
-    else if ((!one->terminal() || one->next_allocation.empty()) && may_stay_unreplaced(state, *one))
+    else if ((!one->terminal() || one->next_allocation.empty()) &&
+             (may_stay_unreplaced(state, *one) || has_version_without_node(state, group, *one)))
       unreplaced.insert(one->index());
   }
   if (std::ssize(present) == group.count()) return {};
