@@ -23,9 +23,11 @@ void Past::restart(WallTime now, const State& replaced, const State& restored) {
   ++disturbances_;
   endings_.clear();
   silent_since_.clear();
-  // A collected deployment still counts if it belongs to a restored job that has no other.
+  // A collected deployment still counts if it belongs to a restored version, and its job has no other.
   std::erase_if(collected_, [&](const Collected& gone) {
-    return restored.latest_deployment(gone.deployment->namespace_, gone.deployment->job_id) != nullptr;
+    const model::Deployment& one = *gone.deployment;
+    return restored.latest_deployment(one.namespace_, one.job_id) != nullptr ||
+           restored.job_version(one.namespace_, one.job_id, one.job_version) == nullptr;
   });
   restored.nodes("", [&](const Ref<model::Node>& node) {
     if (node->status != model::NodeStatus::ready)
