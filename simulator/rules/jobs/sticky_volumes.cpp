@@ -75,6 +75,14 @@ class StickyVolumes final : public Promise {
     return !home.is_released && exists(state, home.volume->namespace_, home.volume->id);
   }
 
+  // An allocation that has ended while it was disconnected still names the evaluation for its `lost_after`.
+  static bool awaits_reschedule(const State& state, const model::Allocation& ended) {
+    if (ended.followup_eval_id.empty()) return false;
+    if (ended.client_status == model::ClientStatus::complete) return was_cut_short(ended);
+    const auto follow_up = state.eval(ended.followup_eval_id);
+    return follow_up == nullptr || follow_up->triggered_by != model::EvalTrigger::max_disconnect_timeout;
+  }
+
   Wrong take_placement(const State& state, const model::Allocation& alloc, const model::VolumeRequest& request) {
     const auto volume = state.host_volume_on(alloc.node_id, request.source);
     if (volume == nullptr) return std::nullopt;  // it was deleted while the plan was committed
@@ -94,7 +102,7 @@ class StickyVolumes final : public Promise {
     const auto has_finished = [&](const std::string& name) {
       return is_batch(*alloc.job) && std::ranges::any_of(group_in(state, alloc).allocs, [&](const Alloc& one) {
                return one->name == name && has_version(*one, *alloc.job) && one->client_terminal() &&
-                      one->next_allocation.empty() && one->followup_eval_id.empty();
+                      one->next_allocation.empty() && !awaits_reschedule(state, *one);
              });
     };
     for (const auto& [name, home] : homes)
