@@ -64,6 +64,16 @@ bool repeats_poststop(const model::Allocation& alloc, const model::TaskGroup& gr
          });
 }
 
+// An instance that serves goes on reporting events, such as errors of Vault, and none of them is progress.
+std::int64_t last_progress_of(const model::Allocation& alloc) {
+  if (repeats_wait(alloc)) return alloc.create_time;
+  if (!alloc.serves() || model::serving_if_reachable(alloc) != model::Serving::serving) return alloc.modify_time;
+  WallTime out{alloc.create_time};
+  for (const auto& [name, task] : alloc.task_states) out = std::max(out, task.started_at);
+  if (alloc.deployment_status) out = std::max(out, alloc.deployment_status->timestamp);
+  return std::min(out.unix_ns, alloc.modify_time);
+}
+
 class StallSearch {
  public:
   StallSearch(const Call& call, const model::Job& job, const Unfinished& left) : call_(call), job_(job), left_(left) {}
@@ -105,7 +115,7 @@ class StallSearch {
   void note(const model::Allocation& alloc) {
     const model::TaskGroup* const group = alloc.job != nullptr ? alloc.job->find_group(alloc.task_group) : nullptr;
     const bool is_in_poststop_loop = group != nullptr && repeats_poststop(alloc, *group);
-    changed_at(is_in_poststop_loop || repeats_wait(alloc) ? alloc.create_time : alloc.modify_time);
+    changed_at(is_in_poststop_loop ? alloc.create_time : last_progress_of(alloc));
     if (alloc.client_terminal() || group == nullptr) return;
     if (const auto node = call_.state().node(alloc.node_id); node != nullptr && node->drain_strategy)
       changed_at(node->drain_strategy->started_at.unix_ns);
