@@ -147,6 +147,7 @@ Obstacle exclusion(const model::TaskGroup& group, const std::string& key) {
   }
   if (key == metric_key::missing_host_volumes) {
     const std::string names = volume_sources(group, false);
+    if (names.empty()) return {"a host volume of an earlier version is not available", {.reason = "volume"}};
     return {fmt::format("a host volume ({}) is not available", names), {.reason = "volume", .volume = names}};
   }
   if (metric_key::is_about_csi(key))
