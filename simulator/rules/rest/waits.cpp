@@ -100,6 +100,10 @@ std::optional<std::string> endless_wait(const state::State& state, const model::
       const bool is_canary = one->deployment_status && one->deployment_status->canary;  // it makes up for no instance
       return !is_canary && model::is_serving(*one, state.node(one->node_id).get());
     };
+    // Before a promotion, an instance is replaced with its own version.
+    const auto has_volumes = [&](const model::Allocation* one) {
+      return !one->terminal() && !one->job->find_group(group.name)->volumes.empty();
+    };
     const bool is_moving = awaited != nullptr && awaited->is_migrating();
     const auto next = is_moving ? state.alloc(awaited->next_allocation) : nullptr;
     if (excused("the change has harmed an instance", kind == unhealthy) ||
@@ -109,7 +113,10 @@ std::optional<std::string> endless_wait(const state::State& state, const model::
                 (kind == no_node || is_moving) && (std::ranges::count_if(groups[group.name], is_serving) <= 1 ||
                                                    !has_node(state, job, group, *wait.alloc))) ||
         excused("a handover is about to free room", std::ranges::any_of(all, is_handing_over)) ||
-        excused("an instance waits for its volume", !group.volumes.empty()) ||
+        excused(
+            "an instance waits for its volume",
+            !group.volumes.empty() ||
+                (awaited != nullptr ? has_volumes(awaited) : std::ranges::any_of(groups[group.name], has_volumes))) ||
         excused("the job is held", state::is_held(state, job) || state::awaited_alloc_of(state, job) != nullptr))
       continue;
     if (!goes_on_alone(state, job, awaited, end_of_delays(state, groups[group.name], wall)))
