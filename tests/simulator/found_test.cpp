@@ -113,6 +113,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"one-off-while-jobs-are-rejected", "are disabled by the scheduler configuration"},
         Found{"failed-version-without-node", "gen-4.a[2] (2c2b3505) on client-1, version 0: stop, complete"},
         Found{"sticky-work-done-while-away", "b[1] (e9415e7c) on client-1, version 0: run, complete"},
+        Found{"verdict-after-restart", "client-1 is asked to leave"},
         Found{"failed-on-ineligible-node", "make client-1 ineligible"},
         Found{"update-behind-failed-instances",
               "deployment of gen-1, version 2: Deployment is running; a: 3 of 7 healthy"},

@@ -52,14 +52,17 @@ class HealthVerdicts final : public Promise {
     for (const Group& group : moment.groups)
       for (const Alloc& alloc : group.allocs) {
         const auto joined = joined_at_.find(alloc->id);
-        if (health_of(*alloc) || joined == joined_at_.end() || !is_settled(moment.state, *alloc)) continue;
+        if (health_of(*alloc) || joined == joined_at_.end() || alloc->terminal()) continue;
+        WallTime& away_at = away_at_.try_emplace(alloc->id, joined->second).first->second;
+        const auto node = moment.state.node(alloc->node_id);
+        if (node == nullptr || !moment.hosts.works(*node)) away_at = moment.now;
+        if (!is_settled(moment.state, *alloc)) continue;
         const model::TaskGroup& spec = spec_of(*alloc);
         if (alloc->deployment_id.empty() || !rolls(*alloc->job, spec) || spec.update->health_check == "manual")
           continue;
         // An agent restart resets the deadline.
-        const WallTime since = std::max(joined->second, moment.calm_since);
+        const WallTime since = std::max({joined->second, moment.calm_since, away_at});
         if (alloc->client_status == model::ClientStatus::running &&
-            moment.hosts.works(*moment.state.node(alloc->node_id)) &&
             is_over(moment.now, since, spec.update->healthy_deadline))
           debts.push_back(
               fmt::format("{} is neither healthy nor unhealthy after its healthy_deadline", title_of(*alloc)));
@@ -97,6 +100,8 @@ class HealthVerdicts final : public Promise {
   bool plays_processes_ = false;
   std::map<std::pair<std::string, std::string>, Run> runs_;  // keyed by allocation ID and task name
   std::map<std::string, WallTime> joined_at_;                // when each allocation joined its deployment
+  // When each allocation's client last did not work. In the world `jobs`, that does not move `calm_since`.
+  mutable std::map<std::string, WallTime> away_at_;
 };
 
 }  // namespace
