@@ -89,6 +89,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"moved-after-refused-stop", "refused: the leader cannot write its log"},
         Found{"transfer-to-isolated-server", "server-2 is elected leader of term 4"},
         Found{"stalled-beside-vault-errors", "client-2 is down, with 2 allocations"},
+        Found{"deployed-beside-unknown", "job gen-3: deployment of version 1 is successful"},
         Found{"watched-host-volume", "job gen-storage: 3 of 3 running"},
         Found{"watched-csi-volumes", "job gen-storage (namespace shop): 1 allocation stopped"},
         Found{"watched-csi-plugin", "job gen-storage: 1 allocation stopped"},

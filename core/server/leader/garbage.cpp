@@ -216,12 +216,15 @@ class Collector {
     // Keep a failed deployment of the job's current version. Without it, the scheduler would roll out that version
     // again.
     const auto job = state_.job(deployment.namespace_, deployment.job_id);
-    if (deployment.status == model::DeploymentStatus::failed && job != nullptr &&
-        job->version == deployment.job_version && job->create_index == deployment.job_create_index)
-      return;
+    const bool is_current =
+        job != nullptr && job->version == deployment.job_version && job->create_index == deployment.job_create_index;
+    if (is_current && deployment.status == model::DeploymentStatus::failed) return;
+    // So it would after a success, if an older allocation is left, as on a disconnected node.
+    const bool covers_older = is_current && deployment.status == model::DeploymentStatus::successful;
     bool used = false;
     state_.allocs_of_job(deployment.namespace_, deployment.job_id, [&](const state::Ref<model::Allocation>& alloc) {
-      used = alloc->deployment_id == deployment.id && !alloc->terminal();
+      used = !alloc->terminal() &&
+             (alloc->deployment_id == deployment.id || (covers_older && scheduler::is_older(*alloc, *job)));
       return !used;
     });
     if (!used) out_.deployment_ids.push_back(deployment.id);
