@@ -224,6 +224,7 @@ class JobLook {
     const model::TaskGroup& group = promises::spec_of(alloc);
     if (one.works) out_.milestones.push_back("works " + alloc.id);
     if (one.works && alloc.client_terminal()) out_.milestones.push_back("is complete " + alloc.id);
+    if (alloc.health().value_or(false)) out_.milestones.push_back("is healthy " + alloc.id);
     if (alloc.server_terminal()) {
       out_.milestones.push_back(fmt::format("stops {} {}", alloc.id, one.truth.has_process));
       if (!alloc.client_terminal()) note_stopping(one, group);
