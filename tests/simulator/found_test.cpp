@@ -90,6 +90,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"transfer-to-isolated-server", "server-2 is elected leader of term 4"},
         Found{"stalled-beside-vault-errors", "client-2 is down, with 2 allocations"},
         Found{"deployed-beside-unknown", "job gen-3: deployment of version 1 is successful"},
+        Found{"services-of-purged-job", "purge gen-1"},
         Found{"watched-host-volume", "job gen-storage: 3 of 3 running"},
         Found{"watched-csi-volumes", "job gen-storage (namespace shop): 1 allocation stopped"},
         Found{"watched-csi-plugin", "job gen-storage: 1 allocation stopped"},

@@ -108,9 +108,15 @@ std::optional<Fallback> in_plain_list(const model::ServiceInstance& instance, co
   return is_in_doubt ? Fallback::in_doubt : Fallback::none;
 }
 
+// The job or allocation whose absence changes the answer.
+struct ServicesOwner {
+  std::uint64_t index = 0;
+  state::Touched row;
+};
+
 // Serves a blocking query for the services of the allocations in `all`. `make` gets those that the request asks for.
 Outcome read_services(const Call& call, state::Touched listed, state::Touched serving, AllocWalk all, MakeAnswer make,
-                      std::string_view name = {}) {
+                      std::string_view name = {}, std::optional<ServicesOwner> owner = {}) {
   const auto only_serving = call.query.boolean("serving", call.query.has("serving"));
   if (!only_serving)
     return failure(400, fmt::format(R"(Failed to parse value of "serving" ("{}") as a bool)", only_serving.error()));
@@ -139,13 +145,20 @@ Outcome read_services(const Call& call, state::Touched listed, state::Touched se
     drop_needless_fallbacks(found, wants_short_name(call));
     return make(found);
   };
-  if (!*only_serving) return read(call, index, {std::move(listed)}, answer);
+  std::vector<state::Touched> on{std::move(listed)};
+  if (owner) {
+    index = std::max(index, owner->index);
+    on.push_back(std::move(owner->row));
+  }
+  if (!*only_serving) return read(call, index, std::move(on), answer);
   if (call.budget.is_used_up()) return over_budget(call.budget);
-  return read(call, index, {std::move(listed), std::move(serving)}, answer);
+  on.push_back(std::move(serving));
+  return read(call, index, std::move(on), answer);
 }
 
-Outcome read_any_services(const Call& call, AllocWalk all, MakeAnswer make) {
-  return read_services(call, everything(Table::services), prefix(watch::any_serving()), all, make);
+Outcome read_any_services(const Call& call, AllocWalk all, MakeAnswer make, std::optional<ServicesOwner> owner = {}) {
+  return read_services(call, everything(Table::services), prefix(watch::any_serving()), all, make, {},
+                       std::move(owner));
 }
 
 Answer page_of_instances(const Call& call, const CatalogEntries& entries, Page& page) {
@@ -256,9 +269,11 @@ Outcome job_services(Call& call) {
   if (!page) return page.error();
   const auto job = call.state().job(call.namespace_(), call.id);
   const auto all = [&](const VisitAlloc& visit) { call.state().allocs_of_job(call.namespace_(), call.id, visit); };
-  return read_any_services(call, all, [&](const CatalogEntries& entries) {
+  const auto make = [&](const CatalogEntries& entries) {
     return job == nullptr ? failure(404, "job not found") : page_of_instances(call, entries, *page);
-  });
+  };
+  const std::uint64_t index = job != nullptr ? job->create_index : call.state().table_index(Table::jobs);
+  return read_any_services(call, all, make, ServicesOwner{index, watch::job(call.namespace_(), call.id)});
 }
 
 Outcome allocation_services(Call& call) {
@@ -268,9 +283,11 @@ Outcome allocation_services(Call& call) {
   const auto all = [&](const VisitAlloc& visit) {
     if (alloc != nullptr) visit(alloc);
   };
-  return read_any_services(call, all, [&](const CatalogEntries& entries) {
+  const auto make = [&](const CatalogEntries& entries) {
     return alloc == nullptr ? failure(404, "alloc not found") : page_of_instances(call, entries, *page);
-  });
+  };
+  const std::uint64_t index = alloc != nullptr ? alloc->create_index : call.state().table_index(Table::allocs);
+  return read_any_services(call, all, make, ServicesOwner{index, watch::alloc(call.id)});
 }
 
 }  // namespace core::api
