@@ -21,13 +21,13 @@ void ConsulPresence::open_calls(Turn& turn, std::size_t from) {
 }
 
 consul::Connection& ConsulPresence::connection() {
-  check(consul_.has_value(), "Consul is configured and the agent has started");
+  check(consul_ != nullptr, "Consul is configured and the agent has started");
   return consul_->connection();
 }
 
 void ConsulPresence::on(Turn& turn, const Started&) {
   if (!config_.consul) return;
-  consul_.emplace(config_.consul->agent, consul::Asker::agent, rng_.fork());
+  consul_ = std::make_unique<consul::Consul>(config_.consul->agent, consul::Asker::agent, rng_.fork());
   consul_->connection().take_tokens_from([this] { return world::WorkToken{calls_.reserve().value}; });
   consul_->want(turn.now, own_services, config_.consul->services);
   wake(turn);
@@ -48,7 +48,7 @@ bool ConsulPresence::deregister(Turn& turn) {
 }
 
 bool ConsulPresence::continue_deregistering(Turn& turn, const world::Event& event) {
-  check(consul_.has_value(), "deregistering requires a Consul connection");
+  check(consul_ != nullptr, "deregistering requires a Consul connection");
   if (const auto* answer = base::get_if<world::HttpAnswered>(&event);
       answer != nullptr && calls_.owns({answer->token.value}))
     table_.deliver(turn, {answer->token.value}, *answer);

@@ -2,7 +2,7 @@
 // Consul is configured.
 #pragma once
 
-#include <optional>
+#include <memory>
 
 #include "core/agent/agent.hpp"
 #include "core/agent/turn.hpp"
@@ -37,7 +37,7 @@ class ConsulPresence {
   const Config& config_;
   Rng& rng_;
   Calls& table_;
-  std::optional<consul::Consul> consul_;
+  std::unique_ptr<consul::Consul> consul_;
   Calls::Owner calls_;
 };
 

@@ -26,9 +26,9 @@ state::SnapshotEntry problem_entry(model::AnnouncedProblem row) {
 
 bool ProblemWatch::settle(Turn& turn) {
   const bool is_wanted = config_.telemetry.problem_interval != Duration{} && server_ && server_->is_established();
-  if (is_wanted == leading_.has_value()) return false;
+  if (is_wanted == (leading_ != nullptr)) return false;
   if (is_wanted)
-    leading_.emplace(config_, table_, turn.now.instant);
+    leading_ = std::make_unique<Leading>(config_, table_, turn.now.instant);
   else
     leading_.reset();
   return update_warnings(turn);

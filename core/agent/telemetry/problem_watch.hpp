@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -78,7 +79,7 @@ class ProblemWatch {
   const Config& config_;
   Calls& table_;
   ServerHalf& server_;
-  std::optional<Leading> leading_;
+  std::unique_ptr<Leading> leading_;
   std::map<std::string, std::string> warnings_;  // as last told to MachineWarnings
 };
 

@@ -61,13 +61,13 @@ bool CloudAttributes::restore(Turn& turn) {
 
 void CloudAttributes::begin(Turn& turn) {
   requests_.cancel_all();
-  fingerprint_.emplace(config_.instance);
+  fingerprint_ = std::make_unique<cloud::Fingerprint>(config_.instance);
   pause_ = {};
   ask(turn);
 }
 
 void CloudAttributes::ask(Turn& turn) {
-  check(fingerprint_.has_value(), "metadata is requested only during a fingerprint");
+  check(fingerprint_ != nullptr, "metadata is requested only during a fingerprint");
   retry_at_ = Instant::never();
   if (auto call = fingerprint_->next()) {
     send<world::HttpAnswered>(turn, requests_, std::move(*call), "the cloud's metadata service",
@@ -80,7 +80,7 @@ void CloudAttributes::ask(Turn& turn) {
     // What an earlier read found stays, because jobs may be constrained by it.
     found.attributes.insert(facts_.attributes.begin(), facts_.attributes.end());
     if (!facts_.links.empty()) found.links = facts_.links;
-    fingerprint_.emplace(config_.instance);
+    fingerprint_ = std::make_unique<cloud::Fingerprint>(config_.instance);
     retry_at_ = turn.now.instant + unread_metadata_retry;
   }
   if (found.unread != facts_.unread)
@@ -97,7 +97,7 @@ void CloudAttributes::ask(Turn& turn) {
 }
 
 void CloudAttributes::answered(Turn& turn, const world::HttpAnswered& answer) {
-  check(fingerprint_.has_value(), "metadata arrives only during a fingerprint");
+  check(fingerprint_ != nullptr, "metadata arrives only during a fingerprint");
   const std::string error = fingerprint_->on(answer);
   if (error.empty()) return ask(turn);
   turn.log(pause_ == Duration{} ? world::LogLevel::warn : world::LogLevel::debug,

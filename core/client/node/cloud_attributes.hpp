@@ -8,7 +8,7 @@
 // restored result is from this boot, which is when tasks may be running.
 #pragma once
 
-#include <optional>
+#include <memory>
 #include <string>
 
 #include "core/client/calls.hpp"
@@ -49,10 +49,10 @@ class CloudAttributes {
   Calls::Owner writes_;
   bool is_enabled_ = false;
   std::string boot_id_;
-  cloud::InstanceFacts facts_;                     // what this part has set on the node
-  std::optional<cloud::Fingerprint> fingerprint_;  // the one in progress
-  std::string saved_;                              // the file's contents
-  Duration pause_{};                               // before the last retry; zero if no request has failed
+  cloud::InstanceFacts facts_;                       // what this part has set on the node
+  std::unique_ptr<cloud::Fingerprint> fingerprint_;  // the one in progress
+  std::string saved_;                                // the file's contents
+  Duration pause_{};                                 // before the last retry; zero if no request has failed
   Instant retry_at_ = Instant::never();
   Instant save_at_ = Instant::never();
   Instant holds_start_until_ = Instant::never();

@@ -66,7 +66,8 @@ void AllocWatch::listed(Turn& turn, const wire::rpc::NodeAllocs& list) {
     seen_index_ = 0;  // the indexes of two clusters have nothing to do with each other
     return start_over(turn);
   }
-  Pulling& pulling = pulling_.emplace(Pulling{list});
+  pulling_ = std::make_unique<Pulling>(Pulling{list});
+  Pulling& pulling = *pulling_;
   std::uint64_t added = 0;
   for (const auto& [id, index] : list.alloc_modify_indexes) {
     const AllocRunner* const held = allocs_.find(id);
@@ -147,7 +148,7 @@ void AllocWatch::pull(Turn& turn) {
 }
 
 void AllocWatch::pulled(Turn& turn, const wire::rpc::Allocs& allocs) {
-  check(pulling_.has_value(), "fetched allocations arrive only while an allocation list is being processed");
+  check(pulling_ != nullptr, "fetched allocations arrive only while an allocation list is being processed");
   lost_pulls_ = 0;
   for (const model::Allocation& alloc : allocs.allocs)
     if (pulling_->asked.erase(alloc.id) > 0 && alloc.node_id == link_.node_id()) allocs_.put(turn, alloc);

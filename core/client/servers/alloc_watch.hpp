@@ -6,7 +6,7 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -61,7 +61,7 @@ class AllocWatch {
   Origins* origins_ = nullptr;
   ServerCall list_call_;
   ServerCall pull_call_;
-  std::optional<Pulling> pulling_;
+  std::unique_ptr<Pulling> pulling_;
   Instant watch_at_ = Instant::never();
   std::uint64_t watch_index_ = 0;  // index of the last fully processed list
   std::uint64_t watch_size_ = 0;   // size of that list
