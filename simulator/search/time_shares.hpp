@@ -41,6 +41,9 @@ class TimeShares {
   }
 
  private:
+  // A written scenario shows most of what it can in its first run.
+  static constexpr double min_first_weight = 0.5;
+
   struct Share {
     double weight;
     double spent = 0;  // seconds, with the estimates of open batches
@@ -48,7 +51,10 @@ class TimeShares {
     double cost = 0.05;  // of one run
     std::uint64_t rounds = 0;
 
-    double next_turn() const { return (spent + cost) / (weight * (0.25 + (spent_until_new + cost) / (spent + cost))); }
+    double next_turn() const {
+      const double worth = rounds == 0 ? std::max(weight, min_first_weight) : weight;
+      return (spent + cost) / (worth * (0.25 + (spent_until_new + cost) / (spent + cost)));
+    }
   };
 
   std::vector<Share> shares_;

@@ -1,4 +1,7 @@
 // The ends of excuses, the shares of a hunt, and the model client beside the real one.
+#include <algorithm>
+#include <vector>
+
 #include <gtest/gtest.h>
 
 #include "simulator/rules/watch/promise_watch.hpp"
@@ -55,6 +58,20 @@ TEST(TimeShares, LetACostlySubjectWaitForItsFirstTurn) {
     shares.finish(batch, batch.expected_seconds, true);
   }
   EXPECT_NEAR(spent, 5, 0.5);
+}
+
+TEST(TimeShares, GiveALightSubjectItsFirstRunEarly) {
+  search::TimeShares shares;
+  shares.add(1, 0.1);
+  shares.add(0.1, 0.1);
+  std::vector<std::size_t> turns;
+  while (turns.size() < 12) {
+    const auto batch = shares.next(0.1);
+    shares.finish(batch, batch.expected_seconds, true);
+    turns.push_back(batch.subject);
+  }
+  EXPECT_EQ(std::count(turns.begin(), turns.begin() + 4, 1U), 1);
+  EXPECT_EQ(std::ranges::count(turns, 1U), 1);
 }
 
 // Plays each allocation that its client was left alone with again, on the model.
