@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
 #include <string_view>
 
 #include "simulator/search/operation_role.hpp"
+#include "simulator/search/purposes.hpp"
 #include "simulator/search/sweep.hpp"
 
 namespace simulator::search {
@@ -26,6 +28,8 @@ class Minimiser {
 
   // Trying every number again costs more than all the rest, so it is done only after a round that gained much.
   void run() {
+    // Most failures need no particular timing. One trial then does the work of all sweeps over choices.
+    if (!drop_purposes(purposes)) drop_purposes(timing_purposes);
     drop_events_and_nodes();
     for (bool is_worth_more = true; is_worth_more && !budget_.is_spent;) {
       const Case before = case_;
@@ -69,13 +73,27 @@ class Minimiser {
     if (sweep.part == Sweep::Part::operation)
       return std::ranges::count_if(*case_.only, [&](const Operation& one) { return !sweep.fixed.contains(one); });
     if (sweep.part == Sweep::Part::stream) return case_.choices.size();
-    std::set<std::string_view> purposes;
+    std::set<std::string_view> used;
     std::size_t numbers = 0;
     for (const auto& [name, values] : case_.choices) {
-      purposes.insert(std::string_view(name).substr(0, name.find('/')));
+      used.insert(purpose_of(name));
       numbers += values.size() - std::ranges::count(values, 0U);
     }
-    return sweep.part == Sweep::Part::purpose ? purposes.size() : numbers;
+    return sweep.part == Sweep::Part::purpose ? used.size() : numbers;
+  }
+
+  bool drop_purposes(std::span<const std::string_view> names) {
+    Case candidate = case_;
+    const auto dropped = std::erase_if(candidate.choices, [&](const auto& stream) {
+      return std::ranges::find(names, purpose_of(stream.first)) != names.end();
+    });
+    return dropped > 0 && budget_.take_run() && tries(candidate);
+  }
+
+  bool tries(const Case& candidate) {
+    if (adopt(subject_.run(budget_.limited(options_of(candidate))))) return true;
+    budget_.check_time();
+    return false;
   }
 
   // Sweeps with ever smaller chunks. Chunks of two or three would cost nearly as much as single parts.
@@ -113,8 +131,7 @@ class Minimiser {
     for (std::size_t nodes = least; nodes < most && budget_.take_run(); nodes = nodes < 4 ? nodes + 1 : nodes * 2) {
       Case candidate = case_;
       candidate.limit.*of = nodes;
-      if (adopt(subject_.run(budget_.limited(options_of(candidate))))) return;
-      budget_.check_time();
+      if (tries(candidate)) return;
     }
   }
 

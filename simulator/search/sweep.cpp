@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "simulator/search/child.hpp"
+#include "simulator/search/purposes.hpp"
 
 namespace simulator::search {
 namespace {
@@ -56,7 +57,7 @@ class SweepRun final : public Visitor {
 
   bool keeps_choice(std::string_view stream) {
     if (sweep_.part == Sweep::Part::number) return keeps_next();
-    const auto name = sweep_.part == Sweep::Part::purpose ? stream.substr(0, stream.find('/')) : stream;
+    const auto name = sweep_.part == Sweep::Part::purpose ? purpose_of(stream) : stream;
     const auto known = kept_.find(name);
     return known != kept_.end() ? known->second : kept_.emplace(name, keeps_next()).first->second;
   }

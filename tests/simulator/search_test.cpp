@@ -182,6 +182,20 @@ RC_GTEST_PROP(SearchProperty, MinimisingReturnsARunThatFalls, ()) {
   RC_ASSERT(small->smallest.only->size() <= failed.operations.size());
 }
 
+TEST(Search, OneTrialDropsAllChoicesThatAFailureDoesNotNeed) {
+  const auto scenario = read_scenario("plain.yaml",
+                                      "cluster: {servers: 3, clients: 1}\n"
+                                      "timeline: [{at: 8s, crash: leader, for: 2s}]\n"
+                                      "expect: [{always: servers up = 3, from: 7s}]\n"
+                                      "until: 12s\n");
+  ASSERT_TRUE(scenario.has_value()) << scenario.error();
+  const RunResult failed = run_once(*scenario, {.seed = 1, .record = true});
+  const auto small = minimise(*scenario, case_of(failed), "EXPECT", 1h);
+  ASSERT_TRUE(small.has_value());
+  EXPECT_TRUE(small->smallest.choices.empty());
+  EXPECT_EQ(small->runs, 3U) << "the whole run, one without choices, and one without the crash";
+}
+
 TEST(Search, MinimisingRefusesARunThatHolds) {
   const RunResult held = run_once(calm_end(), {.seed = 1, .record = true});
   ASSERT_EQ(held.verdict, Verdict::held);

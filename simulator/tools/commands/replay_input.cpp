@@ -25,7 +25,7 @@ std::string place_of(const search::ReplayFile& file, const std::string& stream) 
 
 std::string names_what_nobody_draws(const search::ReplayFile& file) {
   for (const auto& [name, values] : file.played.choices) {
-    const std::string_view purpose = std::string_view(name).substr(0, name.find('/'));
+    const std::string_view purpose = search::purpose_of(name);
     if (std::find(search::purposes.begin(), search::purposes.end(), purpose) == search::purposes.end())
       return fmt::format("{}: unknown random stream {}; expected one of: {}", place_of(file, name), name,
                          one_of({search::purposes.begin(), search::purposes.end()}));
