@@ -168,7 +168,7 @@ class Ending {
       now.evals_of_job(job->namespace_, job->id, [&](const state::Ref<model::Evaluation>& eval) {
         if (eval->status == model::EvalStatus::blocked) {
           blocked = true;
-          if (would_be_placed(now, *eval, wall()))
+          if (judged(would_be_placed(now, *eval, wall()), "EVALEND"))
             say("EVALEND", fmt::format("evaluation {} of job {} is blocked although there is capacity",
                                        eval->id.substr(0, 8), job->id));
         }
