@@ -94,6 +94,8 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"preempted-for-refused-placement", "Preempted by alloc ID"},
         Found{"last-old-allocation-stops-serving", "the checks of gen-1.a[2] on client-2 fail"},
         Found{"disconnected-holds-distinct-property", "client-2: down, ineligible, draining"},
+        Found{"sysbatch-cut-off-by-drain", "/drain"},
+        Found{"stalled-behind-restarting-poststop", "job gen-1: 2 task restarts (Exit Code: 1)"},
         Found{"watched-host-volume", "job gen-storage: 3 of 3 running"},
         Found{"watched-csi-volumes", "job gen-storage (namespace shop): 1 allocation stopped"},
         Found{"watched-csi-plugin", "job gen-storage: 1 allocation stopped"},
