@@ -79,6 +79,15 @@ TEST(Commands, LaterCommandsUseKeptOutput) {
   EXPECT_EQ(run.fallen(), "");
 }
 
+TEST(Commands, AMistypedNameIsRefused) {
+  const auto scenario = read_scenario("typo.yaml", with_variable + R"(
+  - {at: 9s, operator: var get -item word app, keep: word}
+  - {at: 10s, operator: var get -item word app, omits: "${wrod}"}
+)");
+  ASSERT_TRUE(scenario.has_value()) << scenario.error();
+  EXPECT_TRUE(run_once(*scenario, {.seed = 1}).error.contains("${wrod} has no value"));
+}
+
 TEST(Commands, ForEndsAStream) {
   const Told run = told(with_variable + R"(
   - {at: 9s, for: 3s, operator: "operator api /v1/event/stream?topic=Variable", says: early, omits: late}

@@ -3,6 +3,7 @@
 // - the leader's disk or the link to the leader was faulty, or
 // - allocations could not be placed while a fault was in effect anywhere.
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 #include <re2/re2.h>
@@ -13,6 +14,7 @@
 #include "simulator/rules/judging.hpp"
 #include "simulator/rules/sound.hpp"
 #include "simulator/scenario/cli_words.hpp"
+#include "simulator/scenario/known_jobs.hpp"
 #include "simulator/scenario/lacks.hpp"
 
 namespace simulator {
@@ -34,9 +36,37 @@ Symptoms failed_placement(const Cluster& cluster, NodeId node, const core::model
   return out;
 }
 
+// The first `${NAME}` of the command that stands for a kept value, but has none. Nomad's own variables have a dot or
+// capitals. Standard input may be HCL or a script, so only the scenario's names count there.
+std::string missing_value(const Scenario& scenario, const OperatorCommand& command,
+                          const std::map<std::string, std::string>& kept) {
+  std::set<std::string> names;
+  each_action(scenario, [&](Place, const Action& action) {
+    const auto* const other = core::base::get_if<OperatorCommand>(&action);
+    if (other != nullptr && !other->keep.empty()) names.insert("${" + other->keep + "}");
+  });
+  if (names.empty()) return "";
+  std::string text = command.words;
+  for (const TextList* const list : {&command.says, &command.omits, &command.matches})
+    for (const std::string& one : list->all) text += "\n" + one;
+  static const re2::RE2 plain_name(R"((\$\{[a-z][a-z0-9_-]*\}))");
+  re2::StringPiece rest(text);
+  for (std::string name; re2::RE2::FindAndConsume(&rest, plain_name, &name);) names.insert(name);
+  for (const std::string& name : names)
+    if (!kept.contains(name) && (text.contains(name) || command.input.contains(name))) return name;
+  return "";
+}
+
 }  // namespace
 
 void Director::act(const Doing& doing, const OperatorCommand& command) {
+  if (const std::string name = missing_value(scenario_, command, kept_); !name.empty()) {
+    // A trial may have left out the step that keeps the value.
+    if (only_ != nullptr) return tell(fmt::format("{} has no value, so nomad {} is left out", name, command.words));
+    scenario_error_ = fmt::format("{}: {} has no value; an earlier command must succeed and name it with `keep`",
+                                  scenario_.line_of(command.place), name);
+    return;
+  }
   Selector some;
   some.kind = Selector::Kind::random_servers;
   some.in = cluster_.regions().front();

@@ -56,6 +56,19 @@ expect: [{never: node down}]
   EXPECT_EQ(named, (Operations{{0, 0}, {2, 0}}));
 }
 
+TEST(Proof, DoesNotBlameACommandForAValueThatATrialLacks) {
+  const Scenario scenario = scenario_of(R"(cluster: {servers: 1, clients: 1}
+timeline:
+  - {at: 10s, operator: node status -quiet, keep: id}
+  - {at: 12s, power_loss: client-1, for: 60s}
+  - {at: 50s, operator: "node status -filter 'Status == \"ready\"' -verbose", says: "${id}"}
+until: 80s
+)");
+  const report::Proof proof = prove_cause(scenario, {}, {});
+  ASSERT_NO_FATAL_FAILURE(check_proof(scenario, {}, proof));
+  EXPECT_TRUE(operations_of(proof.causes[0].steps).contains({1, 0})) << report::proof_text(proof);
+}
+
 TEST(Proof, BlamesNoFaultForWhatFailsWithoutIt) {
   const Scenario scenario = scenario_of(R"(cluster: {servers: 3}
 timeline: [{at: 10s, crash: leader, for: 2s}]
