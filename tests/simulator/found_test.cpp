@@ -96,6 +96,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"disconnected-holds-distinct-property", "client-2: down, ineligible, draining"},
         Found{"sysbatch-cut-off-by-drain", "/drain"},
         Found{"stalled-behind-restarting-poststop", "job gen-1: 2 task restarts (Exit Code: 1)"},
+        Found{"renewed-while-superseded", "the server of client-2 stops with the state of generation 0"},
         Found{"watched-host-volume", "job gen-storage: 3 of 3 running"},
         Found{"watched-csi-volumes", "job gen-storage (namespace shop): 1 allocation stopped"},
         Found{"watched-csi-plugin", "job gen-storage: 1 allocation stopped"},

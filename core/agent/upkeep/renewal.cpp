@@ -83,6 +83,8 @@ void Renewal::ask_servers(Turn& turn) {
 }
 
 void Renewal::answered(Turn& turn, const wire::rpc::ApiReply& reply) {
+  // With a certificate of the new generation, a superseded server would be asked about its old state until it exits.
+  if (server_ != nullptr && server_->is_halted()) return;
   const trust::Credentials& own = *admissions_.own();
   const Question asked = std::exchange(question_, Question::current);
   auto found = reply.status == 200 ? trust::parse_credentials(reply.body.data) : std::nullopt;
