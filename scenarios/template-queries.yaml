@@ -10,7 +10,7 @@ cluster:
   clients:
     - machine: {attributes: {unique.network.ip-address: 192.168.1.20, unique.network.other-addresses: "8.8.4.4 fd00::7"}}
 namespaces: [shop]
-consul_keys: {app/colour: red, app/empty: "", app/db/port: "5432", apple: green, safe/one: "1"}
+consul_keys: {app/colour: red, app/empty: "", app/db/port: "5432", apple: green, safe/one: "1", deep/a/one: "1"}
 vault_kv_versions: {legacy: 1}
 vault_secrets:
   legacy/db: {password: first}
@@ -56,7 +56,7 @@ files:
           config { command = "/usr/bin/app" }
           vault {}
           dynamic "template" {
-            for_each = ["keys", "kept", "services", "others"]
+            for_each = ["keys", "kept", "deep", "services", "others"]
             content {
               data        = file("${template.value}.tpl")
               destination = "local/${template.value}"
@@ -76,9 +76,12 @@ files:
     ls={{ range ls "app/" }}{{ .Key }}:{{ .Value }},{{ end }};
     tree={{ range tree "app/" }}{{ .Key }}:{{ .Path }},{{ end }};
     explode={{ tree "app/" | explode | toJSON }};
+    emptied={{ len (tree "deep") }},{{ len (ls "safe") }};
     folders={{ range $name, $pairs := tree "app/" | byKey }}{{ $name }}:{{ range $pairs }}{{ .Key }}{{ end }}{{ end }};
   kept.tpl: |
     key={{ key "app/colour" }} apple={{ key "apple" }} safe={{ range safeLs "safe" }}{{ .Key }}{{ end }};
+  deep.tpl: |
+    safe={{ range safeTree "deep" }}{{ .Key }}{{ end }};
   services.tpl: |
     passing={{ range service "web" }}{{ .Tags }}{{ end }};
     warning={{ range service "web|warning" }}{{ .Tags }}{{ end }} both={{ len (service "web" "passing,warning") }};
@@ -146,6 +149,12 @@ timeline:
   - {at: 52s, operator: *kept, says: key=red apple=ripe safe=one;}
   - {at: 53s, consul_key: safe/two, value: "2"}
   - {at: 59s, operator: *kept, says: key=blue apple=ripe safe=two;}
+  - {at: 41s, operator: &deep alloc fs -namespace shop -job reader reader/local/deep, says: safe=a/one;}
+  - {at: 42s, consul_key: deep/a/one, deleted: true}
+  - {at: 52s, operator: *deep, says: safe=a/one;}
+  - {at: 52s, operator: *keys, says: "emptied=0,0;"}
+  - {at: 53s, consul_key: deep/b/two, value: "2"}
+  - {at: 59s, operator: *deep, says: safe=b/two;}
   - {at: 41s, operator: job scale -detach web poor 0}
   - {at: 59s, operator: *services, says: ["warning= both=1;", "zones=a:1,b:1,;"]}
 until: 60s
