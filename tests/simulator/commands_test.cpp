@@ -38,6 +38,14 @@ TEST(Commands, FaultsElsewhereDoNot) {
   EXPECT_TRUE(fell.starts_with("COMMAND: ")) << fell;
 }
 
+TEST(Commands, OneOnAClientIsJudgedToo) {
+  for (const std::string client : {"client-1", "client-2"}) {
+    const std::string step = "  - {at: 28s, operator: " + refused_command + ", 'on': " + client + "}\n";
+    EXPECT_TRUE(fallen_by(step).starts_with("COMMAND: ")) << client;
+    EXPECT_EQ(fallen_by("  - {at: 22s, partition: " + client + " | rest, for: 4s}\n" + step), "") << client;
+  }
+}
+
 // The command starts at the last moment, and fails after the faults have ended.
 TEST(Commands, TheRunWaitsForTheLast) {
   const std::string fell = fallen_by("  - {at: 30s, operator: " + refused_command + "}\n");

@@ -1,5 +1,6 @@
 // Runs operator commands and checks COMMAND: every command succeeds on a healthy cluster. A failure is excused if:
 // - the target server, a leader and a majority were not connected from five seconds before the command until its end,
+// - it ran on a client, and a fault was in effect anywhere in that time,
 // - the leader's disk or the link to the leader was faulty, or
 // - allocations could not be placed while a fault was in effect anywhere.
 #include <algorithm>
@@ -163,8 +164,11 @@ bool Director::faults_excuse(const Typed& typed, int exit) const {
     }
     const bool restarted = world.runs_since(leader) > typed.when || world.runs_since(typed.at) > typed.when;
     if (restarted || 2 * there <= __builtin_popcount(members) || !meet_now(typed.at, leader) ||
-        hindered(typed.at, leader) || health_.majority_since(members, leader, since) == 0 ||
-        !health_.meet_since(typed.at, leader, since))
+        hindered(typed.at, leader) || health_.majority_since(members, leader, since) == 0)
+      return true;
+    // `health_` follows only servers.
+    if (typed.at < cluster_.servers() ? !health_.meet_since(typed.at, leader, since)
+                                      : world.runs_since(typed.at) > since || faults_.felt(since))
       return true;
   }
   return false;
