@@ -34,7 +34,7 @@ void CommandLine::run(const Command& command, io_sim::NodeId node, std::function
     if (sessions_[number] != nullptr) go_on(number);
   };
   sessions_.push_back(
-      std::make_unique<Session>(Terminal(world_, node, patience, command.streams_end, resume), std::move(done)));
+      std::make_unique<Session>(Terminal(world_, node, patience, resume, command.streams_end), std::move(done)));
   Session& session = *sessions_.back();
 
   agent::cli::Streams streams;

@@ -18,8 +18,8 @@ class Terminal {
  public:
   /// `go_on` resumes the command's fiber, unless the command has ended meanwhile. At `streams_end`, responses that have
   /// begun end as if they were complete.
-  Terminal(io_sim::World& world, io_sim::NodeId node, core::Duration patience,
-           std::optional<io_sim::TrueTime> streams_end, std::function<void()> go_on)
+  Terminal(io_sim::World& world, io_sim::NodeId node, core::Duration patience, std::function<void()> go_on,
+           std::optional<io_sim::TrueTime> streams_end = {})
       : world_(world), node_(node), timeout_(patience), streams_end_(streams_end), go_on_(std::move(go_on)) {}
 
   // These methods run on the command's fiber and block it until the simulation delivers the result.
