@@ -127,6 +127,16 @@ void fold_case(std::string_view text, std::string& out) {
   for (char& c : out) c = folded_byte(c);
 }
 
+JobNames::Trigrams JobNames::trigrams_in(std::string_view text) {
+  Trigrams out;
+  std::uint32_t last = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    last = last << 8U | static_cast<unsigned char>(text[at]) | 0x20U;
+    if (at >= 2) out[((last << 8U) * 0x9e3779b1U >> 23U) % out.size()] = true;
+  }
+  return out;
+}
+
 void JobNames::put(const model::Job& job) { replace(job, names_in(job)); }
 void JobNames::erase(const model::Job& job) { replace(job, {}); }
 
@@ -155,14 +165,17 @@ void JobNames::replace(const model::Job& job, std::string_view names) {
   std::string records;
   records.reserve(before + record.size() + after.size());
   records.append(old.substr(0, before)).append(record).append(after);
-  if (records.empty())
-    buckets_.erase(number);
-  else
-    buckets_.insert_or_assign(std::move(number), {std::make_shared<const std::string>(std::move(records))});
+  if (records.empty()) return static_cast<void>(buckets_.erase(number));
+  // A match lies within one name, so the sequences that span two records do not matter.
+  const bool only_adds = bucket != nullptr && before + after.size() == old.size();
+  const Trigrams trigrams = only_adds ? bucket->trigrams | trigrams_in(record) : trigrams_in(records);
+  buckets_.insert_or_assign(std::move(number), {std::make_shared<const std::string>(std::move(records)), trigrams});
 }
 
 void JobNames::find(std::string_view folded, base::Budget& budget, base::FunctionRef<void(const Found&)> visit) const {
+  const Trigrams wanted = trigrams_in(folded);
   for (auto it = buckets_.begin(); !it.at_end(); ++it) {
+    if ((it->value.trigrams & wanted) != wanted) continue;
     const std::string_view records = *it->value.records;
     if (records.size() < folded.size()) continue;
     if (!budget.spend(5 + (records.size() - folded.size()) * (4 + folded.size()) / 64)) return;

@@ -1,7 +1,9 @@
 // The names in all jobs, stored side by side, so that a search for a part of a name reads no job. Jobs are spread over
-// a fixed number of strings by the hash of their IDs, and a change rewrites one string.
+// a fixed number of strings by the hash of their IDs, and a change rewrites one string. A search skips the strings that
+// lack a sequence of three of its letters.
 #pragma once
 
+#include <bitset>
 #include <cstddef>
 #include <memory>
 #include <span>
@@ -39,8 +41,13 @@ class JobNames {
   friend bool operator==(const JobNames&, const JobNames&) = default;
 
  private:
+  /// One bit for the hash of each three adjacent bytes of a text, in any case.
+  using Trigrams = std::bitset<512>;
+  static Trigrams trigrams_in(std::string_view text);
+
   struct Bucket {
     std::shared_ptr<const std::string> records;  // sorted, so that they do not depend on the order of changes
+    Trigrams trigrams;
     friend bool operator==(const Bucket& a, const Bucket& b) { return *a.records == *b.records; }
   };
 
