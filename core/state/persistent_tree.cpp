@@ -146,30 +146,41 @@ void adopt(Node& inner, std::size_t at, Split split) {
   insert_separator(inner, at, std::move(split.separator));
 }
 
-/// Makes room in the last leaf by filling the one before it. Keys that arrive in order, as in a restore, would
-/// otherwise leave every leaf half empty.
-void fill_left_neighbour(Node& parent, const SoughtKey& key) {
-  const std::size_t last = parent.items;
-  const Node& full = *parent.children()[last].get();
-  if (last == 0 || full.items < max_entries || key.hint <= full.hints[max_entries - 1]) return;
-  if (parent.children()[last - 1].get()->items > min_entries) return;
-  Node& left = parent.children()[last - 1].own();
-  Node& right = parent.children()[last].own();
-  right.move_items(0, max_entries - min_entries, left, left.items);
-  parent.remove(last - 1);
-  insert_separator(parent, last - 1, separator_between(left.key(left.items - 1U), right.key(0)));
+/// Makes room for a new key in a full leaf by moving entries to a neighbour, and returns whether it did. With splits
+/// alone, keys that arrive in order would leave every leaf half empty, and random keys a third.
+bool share_with_neighbour(Node& parent, std::size_t at, const SoughtKey& key) {
+  constexpr std::size_t min_room = 4;  // less is not worth a copy of the neighbour
+  const Node& full = *parent.children()[at].get();
+  if (full.items < max_entries) return false;
+  const auto [place, has_key] = place_in(full, key);
+  if (has_key) return false;
+  const std::size_t room_left = at > 0 ? max_entries - parent.children()[at - 1].get()->items : 0;
+  const std::size_t room_right = at < parent.items ? max_entries - parent.children()[at + 1].get()->items : 0;
+  const bool to_left = room_left >= room_right;
+  const std::size_t room = std::max(room_left, room_right);
+  if (room < min_room) return false;
+  const bool is_in_order = place == (to_left ? max_entries : 0);
+  const std::size_t count = is_in_order ? room : room / 2;
+  const std::size_t left = to_left ? at - 1 : at;
+  Node& a = parent.children()[left].own();
+  Node& b = parent.children()[left + 1].own();
+  if (to_left)
+    b.move_items(0, count, a, a.items);
+  else
+    a.move_items(a.items - count, count, b, 0);
+  parent.remove(left);
+  insert_separator(parent, left, separator_between(a.key(a.items - 1U), b.key(0)));
+  return true;
 }
 
 std::optional<Split> open_below(NodePtr& place, const SoughtKey& key, std::size_t entry_size, Tree::Slot& slot) {
   Node& node = place.own();
   if (node.height == 0) return open_in_leaf(node, key, slot);
-  const std::size_t at = child_for(node, key);
+  std::size_t at = child_for(node, key);
   // The last child is mostly in the cache already.
-  if (at < node.items) {
+  if (at < node.items)
     if (const Node* const child = fetched_child(node, at); node.height == 1) fetch_entries(child, entry_size);
-  } else if (node.height == 1) {
-    fill_left_neighbour(node, key);
-  }
+  if (node.height == 1 && share_with_neighbour(node, at, key)) at = child_for(node, key);
   std::optional<Split> below = open_below(node.children()[at], key, entry_size, slot);
   if (!below) return std::nullopt;
   if (node.size() < max_entries) {
