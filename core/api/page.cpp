@@ -20,6 +20,15 @@ constexpr std::size_t sampled_rows = 256;
 constexpr std::size_t sampled_rows_of_page = 8;
 constexpr std::size_t max_reserved_bytes = std::size_t{32} << 20U;
 
+constexpr std::size_t rows_ahead = 4;
+
+// The kept rows of a long list have left the processor's caches again.
+void prefetch(describe::JsonView row) {
+  if (row.shape == nullptr || row.shape->form != describe::JsonShape::Form::object) return;
+  for (const describe::JsonShape& member : row.shape->parts)
+    __builtin_prefetch(static_cast<const char*>(row.at) + member.offset);
+}
+
 // Orders keys as the state does: "prod" comes before "prod-eu", although "prod-eu.id" sorts before "prod.id".
 int compare_keys(const Page::Key& a, const Page::Key& b) {
   return a.namespace_ == b.namespace_ ? a.id.compare(b.id) : a.namespace_.compare(b.namespace_);
@@ -246,6 +255,7 @@ Answer Page::answer(const Call& call) {
   list_.expect(kept_.size() - first);
   for (std::size_t at = first; at < kept_.size(); ++at) {
     if (is_complete_ || (failed_ && comes_before(failed_->place, kept_[at].place))) break;
+    if (at + rows_ahead < kept_.size()) prefetch(kept_[at + rows_ahead].shown);
     write(kept_[at]);
   }
   for (const auto& [key, counted] : counts_) {

@@ -41,7 +41,7 @@ void copy_both_ends(char* to, std::string_view from) {
 }
 
 // Most keys and values are so short that a call to memcpy costs more than the copy.
-inline void copy_short(char* to, std::string_view from) {
+[[gnu::always_inline]] inline void copy_short(char* to, std::string_view from) {
   if (from.size() < 4)
     for (const char c : from) *to++ = c;
   else if (from.size() < 8)
@@ -105,10 +105,12 @@ void JsonWriter::write_number(Number number) {
 }
 
 void JsonWriter::write_string(std::string_view text) {
-  if (!needs_no_escape(text)) return put(base::valid_utf8(boost::json::serialize(boost::json::string_view(text))));
-  put('"');
-  put(text);
-  put('"');
+  if (text.size() + 2 > buffer_.size() - used_) flush();
+  if (text.size() + 2 > buffer_.size() || !needs_no_escape(text))
+    return put(base::valid_utf8(boost::json::serialize(boost::json::string_view(text))));
+  char* const at = buffer_.data() + std::exchange(used_, used_ + text.size() + 2);
+  at[0] = at[text.size() + 1] = '"';
+  copy_short(at + 1, text);
 }
 
 void JsonWriter::write_key(std::string_view key) {
@@ -167,17 +169,28 @@ void JsonWriter::write_object(JsonView object) {
   JsonScratch scratch{.context = context_, .reused = &reused_};
   open('{');
   for (const JsonShape& member : object.shape->parts) {
-    const bool is_plain = (member.form == JsonShape::Form::text || member.form == JsonShape::Form::scalar) &&
-                          member.get == nullptr && !member.omit_empty && !member.null_when_empty;
+    const bool is_text = member.form == JsonShape::Form::text;
+    const bool is_plain =
+        (is_text || member.form == JsonShape::Form::scalar) && member.get == nullptr && !member.null_when_empty;
     const JsonView inner = is_plain ? JsonView{&member, static_cast<const char*>(object.at) + member.offset}
                                     : member_view(member, object.at, scratch);
+    if (is_plain && member.omit_empty &&
+        (is_text ? static_cast<const std::string*>(inner.at)->empty() : is_zero(*member.type, inner.at)))
+      continue;
     if (inner.shape == nullptr) continue;
-    separate();
-    put(member.label);
-    if (pretty_) put(' ');
+    if (const std::string_view label = member.label; !pretty_ && label.size() < buffer_.size() - used_) {
+      const std::size_t comma = std::exchange(is_empty_, false) ? 0 : 1;
+      char* const at = buffer_.data() + std::exchange(used_, used_ + comma + label.size());
+      *at = ',';
+      copy_short(at + comma, label);
+    } else {
+      separate();
+      put(label);
+      if (pretty_) put(' ');
+    }
     if (!is_plain)
       write(inner);
-    else if (member.form == JsonShape::Form::text)
+    else if (is_text)
       write_string(*static_cast<const std::string*>(inner.at));
     else
       write_scalar(*member.type, inner.at);
