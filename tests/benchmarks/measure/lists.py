@@ -13,6 +13,7 @@ from typing import Any
 import agents
 import beside
 import dev_agent
+import tasks
 from beside import Figure, Figures
 from connection import Connection, send_all
 from health_probe import HealthProbe
@@ -21,8 +22,11 @@ from table import Row
 
 COMMAND = "scripts/benchmarks lists"
 JOBS = 10_000
-CONNECTIONS = 4
+CONNECTIONS = 8
 PAGE = 20
+ENDED_ALLOCS = 60
+VARIABLES = 1_000
+POLICIES = 200
 # Each read is repeated for about this long, within the limits on rounds, and the median counts.
 READ_SECONDS = 0.5
 MIN_ROUNDS = 3
@@ -55,14 +59,20 @@ def listed_job(number: int) -> str:
     return beside.job(job_id(number), "batch", 0, ["/bin/true"])
 
 
-def register(agent: agents.Agent, count: int) -> float:
+def register(agent: agents.Agent, count: int, first: int = 0) -> float:
     """Registers jobs, and returns the seconds until their evaluations are done."""
     connections = [Connection(agent.http) for _ in range(CONNECTIONS)]
-    requests = [connections[0].request("PUT", "/v1/jobs", listed_job(number)) for number in range(count)]
+    requests = [connections[0].request("PUT", "/v1/jobs", listed_job(number)) for number in range(first, count)]
     began = time.monotonic()
     send_all(connections, requests, "PUT /v1/jobs")
     return agents.wait_until([agent], "all evaluations",
                              lambda: not connections[0].get("/v1/evaluations?status=pending&per_page=1"), patience=120) - began
+
+
+def fuzzy(what: str, text: str, context: str) -> Read:
+    """Requires only some match, because the two programs search different numbers of rows."""
+    return Read(what, "/v1/search/fuzzy?namespace=*", 1, lambda found: int(any(found["Matches"].values())),
+                json.dumps({"Text": text, "Context": context}))
 
 
 def reads(connection: Connection) -> Iterator[Read]:
@@ -89,7 +99,9 @@ def reads(connection: Connection) -> Iterator[Read]:
         search("... in all contexts", "/v1/search", 10, Prefix=one[:-1], Context="all"),
         search("... for a prefix that all jobs have", "/v1/search", PAGE, Prefix="job-", Context="all"),
         # By default, Nomad's fuzzy search reads only the first 20 jobs.
-        search("`/v1/search/fuzzy` in all contexts", "/v1/search/fuzzy", 10, Text="b-0001", Context="all"),
+        search("`/v1/search/fuzzy`, as the web UI sends it", "/v1/search/fuzzy?namespace=*", 10, Text="b-0001", Context="all"),
+        fuzzy("... for a text that all jobs have", "job", "all"),
+        fuzzy("... for two letters, in jobs", "01", "jobs"),
         Read("one job", f"/v1/job/{one}", 1, lambda job: len(job["TaskGroups"])),
         Read("... its summary", f"/v1/job/{one}/summary", 1, lambda summary: len(summary["Summary"])),
         Read("... its evaluations", f"/v1/job/{one}/evaluations", 1),
@@ -144,5 +156,43 @@ def measure_one(program: str, folder: str) -> Figures:
         return out
 
 
+def other_rows(program: str, folder: str) -> Figures:
+    """The reads of other rows than jobs in which this agent compares worst."""
+    def scaled_job(number: int) -> str:
+        job = json.loads(beside.job(f"scaled-{number:03}", "service", 0, ["/bin/true"]))
+        job["Job"]["TaskGroups"][0]["Scaling"] = {"Min": 0, "Max": 9}
+        return json.dumps(job)
+
+    with beside.ready_agent(program, folder) as (agent, _):
+        tasks.run_batch_jobs(agent, range(ENDED_ALLOCS))
+        connection = Connection(agent.http)
+        for number in range(VARIABLES):
+            connection.ask("PUT", f"/v1/var/app/{number:04}", json.dumps({"Items": {"key": "value"}}))
+        for number in range(POLICIES):
+            connection.ask("PUT", "/v1/jobs", scaled_job(number))
+        slowest = [fuzzy(f"a fuzzy search in {ENDED_ALLOCS} ended allocations", "00", "allocs"),
+                   fuzzy(f"a fuzzy search in {VARIABLES:,} variables", "01", "vars"),
+                   Read(f"list of {POLICIES} scaling policies", "/v1/scaling/policies", POLICIES)]
+        return {Figure(read.what, "ms"): first_and_median(connection, read)[1] for read in slowest}
+
+
+def ui_growth(program: str, folder: str) -> Figures:
+    first = urllib.parse.urlencode({"sort_first": ['Health == "failing"', 'Health == "degraded"']}, doseq=True)
+    pages = [Read("overview", "/v1/overview?namespace=*", 30, lambda overview: len(overview["Activity"])),
+             Read("job list", f"/v1/jobs/health?namespace=*&sort=ID&{first}&per_page=50", 50)]
+    with beside.ready_agent(program, folder) as (agent, _):
+        connection = Connection(agent.http)
+
+        def times_with(count: int, known: int) -> list[float]:
+            register(agent, count, known)
+            time.sleep(1)
+            return [first_and_median(connection, read)[1] for read in pages]
+
+        return {Figure(f"the web UI's {read.what}: time with {JOBS:,} jobs, against {JOBS // 10:,}", "×"): many / few
+                for read, few, many in zip(pages, times_with(JOBS // 10, 0), times_with(JOBS, JOBS // 10))}
+
+
 def measure(nomad: str, folder: str, others: list[str]) -> list[Row]:
-    return beside.compared("lists", COMMAND, lambda program: measure_one(program, folder), nomad, others)
+    return (beside.compared("lists", COMMAND, lambda program: measure_one(program, folder), nomad, others)
+            + beside.compared("other lists", COMMAND, lambda program: other_rows(program, folder), nomad, others)
+            + beside.compared("the web UI", COMMAND, lambda program: ui_growth(program, folder), nomad, []))
