@@ -13,7 +13,7 @@ target_sources(core_api
     namespaces/authority.cpp namespaces/namespaces.cpp namespaces/other_regions.cpp
     nodes/node_identity.cpp nodes/node_metadata.cpp nodes/node_pools.cpp nodes/nodes.cpp nodes/usage.cpp
     operator/autopilot.cpp operator/keyring.cpp operator/operator.cpp operator/rebalance.cpp operator/root_key_steps.cpp operator/scheduler_config.cpp operator/upgrade_check.cpp operator/webhook.cpp
-    overview/activity.cpp overview/caller.cpp overview/job_health.cpp overview/overview.cpp overview/topology.cpp
+    overview/activity.cpp overview/caller.cpp overview/job_health.cpp overview/job_survey.cpp overview/overview.cpp overview/topology.cpp
     overview/alloc_problems.cpp overview/client_findings.cpp overview/cluster_facts.cpp overview/deployment_problems.cpp overview/placement_causes.cpp overview/problem.cpp
     overview/machine_problems.cpp overview/root_causes.cpp overview/task_causes.cpp overview/unplaced.cpp overview/waits.cpp
     overview/ingress_problems.cpp overview/instances.cpp overview/member_problems.cpp overview/stalls.cpp
@@ -31,7 +31,7 @@ target_sources(core_api
     namespaces/authority.hpp namespaces/namespaces.hpp namespaces/other_regions.hpp
     nodes/node_address.hpp nodes/usage.hpp
     operator/archive_route.hpp operator/root_key_steps.hpp operator/webhook.hpp
-    overview/activity.hpp overview/causes.hpp overview/job_health.hpp overview/routes.hpp
+    overview/activity.hpp overview/causes.hpp overview/job_health.hpp overview/job_survey.hpp overview/routes.hpp
     overview/alloc_problems.hpp overview/client_findings.hpp overview/cluster_facts.hpp overview/deployment_problems.hpp overview/machine_problems.hpp overview/problem.hpp overview/problem_scan.hpp overview/root_causes.hpp overview/run_problems.hpp overview/tested_causes.hpp overview/unplaced.hpp overview/waits.hpp
     plans/drain_effects.hpp plans/drain_forecast.hpp plans/forecast.hpp plans/job_change.hpp plans/jobs_plan.hpp plans/routes.hpp
     overview/ingress_problems.hpp overview/line_problems.hpp overview/member_problems.hpp overview/stalls.hpp

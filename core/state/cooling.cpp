@@ -202,6 +202,7 @@ std::size_t Tables::pack_job(const std::string& key) {
 void Tables::unpack_job(const std::string& key) {
   const JobRows all = cold_.take(key);
   const auto sum = sum_;
+  writable_shortlists().leave_cold(*all.job);
   put<Jobs>(all.job);
   for (const auto& version : all.versions) put<JobVersions>(version);
   for (const auto& eval : all.evals) put<Evals>(eval);

@@ -155,6 +155,8 @@ void Shortlists::change(const Ref<model::Allocation>& before, const Ref<model::A
   if (after != nullptr && after->client_terminal()) add_count(ended_by_eval_, after->eval_id, 1);
   if (before != nullptr && before->client_terminal()) add_count(ended_by_eval_, before->eval_id, -1);
   change_status(allocs_by_status_, before, after);
+  for (const auto& [row, more] : {std::pair{after.get(), 1}, std::pair{before.get(), -1}})
+    if (row != nullptr && row->desired_transition.cut_off) census_.count_reason(row->namespace_, row->job_id, more);
 
   // Most changes are a client's reports, which move the allocation in few totals or in none.
   const bool stays = have_same_creation(before, after);
@@ -172,15 +174,24 @@ void Shortlists::change(const Ref<model::Allocation>& before, const Ref<model::A
 }
 
 void Shortlists::add_totals(const model::Allocation& alloc, const GroupTotals& more, const GroupTotals& less) {
+  add_totals(alloc.namespace_, alloc.job_id, job_create_index(alloc), alloc.task_group, more, less);
+}
+
+void Shortlists::add_totals(const std::string& namespace_, const std::string& job_id, std::uint64_t job_create_index,
+                            const std::string& group, const GroupTotals& more, const GroupTotals& less) {
   if (more == less) return;
   std::string key;
-  key.reserve(alloc.namespace_.size() + alloc.job_id.size() + alloc.task_group.size() + 10);
-  key.append(alloc.namespace_).append(1, '\0').append(alloc.job_id).append(1, '\0');
-  key.append(sortable(job_create_index(alloc))).append(alloc.task_group);
+  key.reserve(namespace_.size() + job_id.size() + group.size() + 10);
+  key.append(namespace_).append(1, '\0').append(job_id).append(1, '\0');
+  key.append(sortable(job_create_index)).append(group);
   GroupTotals& totals = group_totals_.writable(key);
+  const auto reasons = [&] { return totals.others != 0 || totals.steady != totals.wanted ? 1 : 0; };
+  const int reasons_before = reasons();
   totals.steady += more.steady - less.steady;
   totals.others += more.others - less.others;
   totals.unreported += more.unreported - less.unreported;
+  totals.wanted += more.wanted - less.wanted;
+  census_.count_reason(namespace_, job_id, reasons() - reasons_before);
   if (totals == GroupTotals{}) group_totals_.erase(key);
 }
 
@@ -226,6 +237,8 @@ void Shortlists::count(const model::Evaluation& eval, std::int64_t more) {
 
 void Shortlists::count(const model::Deployment& deployment, std::int64_t more) {
   add_count(deployments_by_creation_, creation_key(deployment), more);
+  if (deployment.active() || deployment.status == model::DeploymentStatus::failed)
+    census_.count_reason(deployment.namespace_, deployment.job_id, more);
   if (more > 0 && deployment.active())
     active_deployments_.insert_or_assign(deployment.id, true);
   else
@@ -240,6 +253,9 @@ void Shortlists::count_cold(const JobRows& rows, std::int64_t more) {
   for (const auto& alloc : rows.allocs) {
     add_count(allocs_by_creation_, creation_key(*alloc), more);
     count_status(allocs_by_status_, *alloc, status_class(*alloc), more);
+    if (alloc->client_status == model::ClientStatus::failed || alloc->client_status == model::ClientStatus::lost ||
+        alloc->desired_transition.cut_off)
+      census_.count_reason(alloc->namespace_, alloc->job_id, more);
   }
 }
 
@@ -254,14 +270,37 @@ void Shortlists::change(const Ref<model::Job>& before, const Ref<model::Job>& af
     jobs_by_change_.erase(change_key(before->modify_index) + key);
   }
   if (after != nullptr)
-    keep_cold(*after);
+    index_job(*after);
   else
     job_names_.erase(*before);
-  for (const auto& [job, more] : {std::pair{after.get(), 1}, std::pair{before.get(), -1}})
-    if (job != nullptr && job->status != model::JobStatus::dead) add_count(live_jobs_by_pool_, job->node_pool, more);
+  census_.change(before.get(), after.get());
+  for (const auto& [job, more] : {std::pair{after.get(), 1}, std::pair{before.get(), -1}}) {
+    if (job == nullptr || job->status == model::JobStatus::dead) continue;
+    add_count(live_jobs_by_pool_, job->node_pool, more);
+    if (routine_of(*job) != Routine::serving) continue;
+    for (const model::TaskGroup& group : job->task_groups)
+      add_totals(job->namespace_, job->id, job->create_index, group.name, {.wanted = more * group.count.value_or(0)},
+                 {});
+  }
+}
+
+void Shortlists::change(const Ref<model::JobSummary>& before, const Ref<model::JobSummary>& after) {
+  const auto reasons = [](const Ref<model::JobSummary>& summary) {
+    const auto has_queued = [](const auto& group) { return group.second.queued > 0; };
+    return summary != nullptr && (summary->held || std::ranges::any_of(summary->summary, has_queued)) ? 1 : 0;
+  };
+  const model::JobSummary& latest = after != nullptr ? *after : *before;
+  census_.count_reason(latest.namespace_, latest.job_id, reasons(after) - reasons(before));
 }
 
 void Shortlists::keep_cold(const model::Job& job) {
+  index_job(job);
+  census_.change(nullptr, &job);
+}
+
+void Shortlists::leave_cold(const model::Job& job) { census_.change(&job, nullptr); }
+
+void Shortlists::index_job(const model::Job& job) {
   const std::string key = Jobs::key(job);
   if (std::ranges::any_of(job.task_groups, [](const model::TaskGroup& group) { return group.scaling.has_value(); }))
     scaled_jobs_.insert_or_assign(key, true);

@@ -15,6 +15,7 @@
 #include "core/model/job.hpp"
 #include "core/model/node.hpp"
 #include "core/state/exclusive_use.hpp"
+#include "core/state/job_census.hpp"
 #include "core/state/job_names.hpp"
 #include "core/state/packed_job.hpp"
 #include "core/state/persistent_map.hpp"
@@ -37,6 +38,7 @@ struct GroupTotals {
   std::int64_t steady = 0;
   std::int64_t others = 0;
   std::int64_t unreported = 0;  // the part of `others` that replaces nothing, and that no client has reported on yet
+  std::int64_t wanted = 0;      // the group's count, if its job is Routine::serving
   friend bool operator==(const GroupTotals&, const GroupTotals&) = default;
 };
 
@@ -83,6 +85,7 @@ class Shortlists {
   const Keys& jobs_by_change() const { return jobs_by_change_; }
   /// The names in all jobs, including cold ones.
   const JobNames& job_names() const { return job_names_; }
+  const JobCensus& census() const { return census_; }
 
   /// How many rows of a job were created at an index, including cold ones. A key is sortable(index) followed by the
   /// job's key. The allocations of one plan share an entry.
@@ -110,6 +113,7 @@ class Shortlists {
   void change(const Ref<model::Allocation>& before, const Ref<model::Allocation>& after);
   void change(const Ref<model::Evaluation>& before, const Ref<model::Evaluation>& after);
   void change(const Ref<model::Job>& before, const Ref<model::Job>& after);
+  void change(const Ref<model::JobSummary>& before, const Ref<model::JobSummary>& after);
   void change(const Ref<model::Node>& before, const Ref<model::Node>& after);
   /// Adds (1) or removes (-1) a deployment.
   void count(const model::Deployment& deployment, std::int64_t more);
@@ -117,6 +121,8 @@ class Shortlists {
   void count_cold(const JobRows& rows, std::int64_t more);
   /// Adds a job that has left the hot tables to the lists that include cold jobs.
   void keep_cold(const model::Job& job);
+  /// Call this before a cold job enters the hot tables again.
+  void leave_cold(const model::Job& job);
 
   friend bool operator==(const Shortlists&, const Shortlists&) = default;
 
@@ -124,7 +130,10 @@ class Shortlists {
   void change_use(const std::string& node_id, const Ref<model::Allocation>& before,
                   const Ref<model::Allocation>& after);
   void add_totals(const model::Allocation& alloc, const GroupTotals& more, const GroupTotals& less);
+  void add_totals(const std::string& namespace_, const std::string& job_id, std::uint64_t job_create_index,
+                  const std::string& group, const GroupTotals& more, const GroupTotals& less);
   void count(const model::Evaluation& eval, std::int64_t more);
+  void index_job(const model::Job& job);
 
   PersistentMap<NodeUse> node_uses_;
   List<model::Allocation> allocs_in_transition_;
@@ -140,6 +149,7 @@ class Shortlists {
   Keys scaled_jobs_;
   Keys jobs_by_change_;
   JobNames job_names_;
+  JobCensus census_;
   Counts allocs_by_creation_;
   Counts evals_by_creation_;
   Counts deployments_by_creation_;

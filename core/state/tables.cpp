@@ -167,6 +167,11 @@ void Tables::shortlist(Jobs /*table*/, const Ref<model::Job>& before, const Ref<
   writable_shortlists().change(before, after);
 }
 
+void Tables::shortlist(JobSummaries /*table*/, const Ref<model::JobSummary>& before,
+                       const Ref<model::JobSummary>& after) {
+  writable_shortlists().change(before, after);
+}
+
 void Tables::shortlist(Evals /*table*/, const Ref<model::Evaluation>& before, const Ref<model::Evaluation>& after) {
   writable_shortlists().change(before, after);
 }

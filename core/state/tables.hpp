@@ -214,6 +214,7 @@ class Tables {
   std::uint64_t tasks_hash(const model::AllocatedResources& resources);
   Shortlists& writable_shortlists();
   void shortlist(Jobs /*table*/, const Ref<model::Job>& before, const Ref<model::Job>& after);
+  void shortlist(JobSummaries /*table*/, const Ref<model::JobSummary>& before, const Ref<model::JobSummary>& after);
   void shortlist(Evals /*table*/, const Ref<model::Evaluation>& before, const Ref<model::Evaluation>& after);
   void shortlist(Nodes /*table*/, const Ref<model::Node>& before, const Ref<model::Node>& after);
   std::uint64_t hash_with(std::uint64_t sum, std::uint64_t autopilot, std::uint64_t restore) const;

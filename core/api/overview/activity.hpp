@@ -17,6 +17,8 @@ namespace core::api {
 
 class ActivityFeed {
  public:
+  static constexpr std::size_t most_entries = 30;
+
   explicit ActivityFeed(const Call& call) : call_(call) {}
 
   /// Adds the object's recent activity. Pass only objects that the API caller may see.
@@ -41,7 +43,6 @@ class ActivityFeed {
     std::uint64_t index = 0;                      // of a version or a node event
     const model::HistoryEntry* change = nullptr;  // without `job` and `node`, it is the whole entry
   };
-  static constexpr std::size_t most_entries = 30;
 
   bool is_recent(std::int64_t time) const { return entries_.size() < most_entries || time > entries_.back().time; }
   static void insert(std::vector<Entry>& entries, Entry entry);

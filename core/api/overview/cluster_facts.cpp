@@ -148,19 +148,20 @@ std::string ClusterFacts::outage_text(const model::Allocation& alloc) {
                      others > 0 ? " and " + counted(others, "other node") : "");
 }
 
-bool ClusterFacts::has_unreachable_allocs(const model::Job& job) {
-  if (!unreachable_jobs_) {
-    auto& jobs = unreachable_jobs_.emplace();
+const ClusterFacts::JobIds& ClusterFacts::jobs_on_unsettled_nodes() {
+  if (!unsettled_jobs_) {
+    auto& jobs = unsettled_jobs_.emplace();
     const state::State& state = call_.state();
     for (auto it = state.shortlists().node_uses().begin(); !it.at_end() && spend_on_row(call_.budget); ++it) {
-      if (const auto node = state.node(it->key); model::is_reachable(node.get()) && !state::is_awaited(*node)) continue;
+      const auto node = state.node(it->key);
+      if (model::is_reachable(node.get()) && !state::is_awaited(*node) && !node->drain_strategy) continue;
       state.live_allocs_of_node(it->key, [&](const state::Ref<model::Allocation>& alloc) {
         jobs.emplace(alloc->namespace_, alloc->job_id);
         return spend_on_row(call_.budget);
       });
     }
   }
-  return unreachable_jobs_->contains({job.namespace_, job.id});
+  return *unsettled_jobs_;
 }
 
 std::optional<ClusterFacts::Room> ClusterFacts::room_for(const model::Job& job) {

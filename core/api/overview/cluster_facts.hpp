@@ -64,8 +64,9 @@ class ClusterFacts {
   bool has_tried_too_many_nodes() const;
   /// Says that the allocation's node stopped sending heartbeats, and how many others did so with it.
   std::string outage_text(const model::Allocation& alloc);
-  /// Whether an allocation of the job has not ended, and its node is down, disconnected, gone or awaited.
-  bool has_unreachable_allocs(const model::Job& job);
+  using JobIds = std::set<std::pair<std::string_view, std::string_view>>;  // namespace and ID
+  /// The jobs with an allocation that has not ended, and whose node is down, disconnected, gone, awaited or draining.
+  const JobIds& jobs_on_unsettled_nodes();
   /// Whether any client has found Consul.
   bool has_consul();
 
@@ -85,7 +86,7 @@ class ClusterFacts {
   std::map<Place, std::vector<const model::Node*>> withdrawn_nodes_;  // filled with `rooms_`
   std::size_t nodes_returned_ = 0;
   std::size_t nodes_tried_ = 0;
-  std::optional<std::set<std::pair<std::string_view, std::string_view>>> unreachable_jobs_;  // namespace and ID
+  std::optional<JobIds> unsettled_jobs_;
   std::optional<bool> has_consul_;
 };
 

@@ -97,9 +97,6 @@ class Diagnosis {
   // that reading them costs less than looking at the nodes.
   bool count_from_totals(HealthDetail detail) {
     constexpr std::int64_t min_allocs = 16;
-    // A drain can wait for steady allocations.
-    if (detail == HealthDetail::all && job_.is_service() && !call_.state().shortlists().draining_nodes().empty())
-      return false;
     const std::string prefix = state::pair_key(state::job_key(job_.namespace_, job_.id), "");
     std::map<std::string_view, GroupCounts> groups;
     std::int64_t steady = 0;
@@ -123,7 +120,8 @@ class Diagnosis {
     const auto has_queued = [](const auto& group) { return group.second.queued > 0; };
     if ((summary != nullptr && std::ranges::any_of(summary->summary, has_queued)) ||
         (deployment_ != nullptr && deployment_->status == model::DeploymentStatus::failed) ||
-        cluster_.has_unreachable_allocs(job_) || (job_.runs_to_completion() && may_be_cut_off(call_, job_)))
+        cluster_.jobs_on_unsettled_nodes().contains({job_.namespace_, job_.id}) ||
+        (job_.runs_to_completion() && may_be_cut_off(call_, job_)))
       return false;
     groups_ = std::move(groups);
     out_.running = out_.serving = steady;

@@ -9,6 +9,7 @@
 #include "core/api/acl/hidden.hpp"
 #include "core/api/overview/activity.hpp"
 #include "core/api/overview/job_health.hpp"
+#include "core/api/overview/job_survey.hpp"
 #include "core/api/overview/machine_problems.hpp"
 #include "core/api/overview/root_causes.hpp"
 #include "core/api/overview/routes.hpp"
@@ -58,8 +59,9 @@ Answer overview_answer(const Call& call) {
   std::map<std::string_view, std::int64_t> allocs;
   std::map<std::string_view, std::int64_t> nodes;
   std::vector<state::Ref<model::Job>> owners;  // of the cold jobs that `causes` points to
-  call.state().scan_jobs(call.namespace_(), "", [&](const model::Job& job, state::Ref<model::Job> owner) {
-    if (!call.is_listed(job.namespace_)) return !call.budget.is_used_up();
+  JobSurvey survey(call, cluster);
+  survey.add_latest(ActivityFeed::most_entries);
+  const state::JobCensus::Tally routine = survey.visit([&](const model::Job& job, state::Ref<model::Job> owner) {
     activity.add(job, owner);
     if (!is_listed_itself(call, job)) return true;
     JobHealth health =
@@ -74,6 +76,11 @@ Answer overview_answer(const Call& call) {
     std::ranges::move(health.problems, std::back_inserter(problems));
     return true;
   });
+  for (const auto& [health, count] :
+       {std::pair{"stopped", routine.stopped}, {"complete", routine.complete}, {"healthy", routine.serving}})
+    if (count > 0) jobs[health] += count;
+  if (!jobs.empty()) allocs.insert({{"running", 0}, {"starting", 0}, {"failing", 0}, {"unplaced", 0}});
+  if (routine.instances > 0) allocs["running"] += routine.instances;
   activity.add_versions();
   // Do not sort by time, because the list would keep reordering on screen.
   std::ranges::stable_partition(problems, &Problem::is_critical);
@@ -187,6 +194,16 @@ class BriefJob {
   bool needs_health_ = false;
 };
 
+bool is_of_problem(std::string_view health) { return health == "failing" || health == "degraded"; }
+
+/// Whether the request wants a page on which routine jobs are in the order of their IDs, as the web UI does.
+bool wants_page_by_id(const Call& call, const Page& page) {
+  return call.query.get("sort") == "ID" && !call.query.has("filter") && page.ends_within(~std::uint64_t{0}) &&
+         page.is_sorted_with_only([](const Filter::Expression& one) {
+           return one.selector.front() == "Health" && one.op == FilterOperator::equal && is_of_problem(one.value);
+         });
+}
+
 class JobSelection {
  public:
   JobSelection(const Call& call, ClusterFacts& cluster)
@@ -201,6 +218,16 @@ class JobSelection {
         health_(call.query.all("health")) {}
 
   const std::string& id_prefix() const { return id_.empty() ? parent_ : id_; }
+
+  /// Whether it contains no job that is routine.
+  bool wants_only_problems() const {
+    return id_prefix().empty() &&
+           (!cause_.empty() || (!health_.empty() && std::ranges::all_of(health_, is_of_problem)));
+  }
+  bool wants_all() const {
+    return id_prefix().empty() && search_.empty() && type_.empty() && pool_.empty() && cause_.empty() &&
+           health_.empty();
+  }
 
   bool contains(const model::Job& job) const {
     if (!is_in_scope(job)) return false;
@@ -256,18 +283,27 @@ Outcome jobs_health(Call& call) {
   const JobSelection selection(call, cluster);
   BriefJob brief(call, *page);
   return read_whole_state(call, [&](std::uint64_t /*index*/) {
-    call.state().jobs_from(
-        call.namespace_(), selection.id_prefix(),
-        [&](const state::Ref<model::Job>& job) {
-          // A comma sorts before every character allowed in a namespace name, so the page keys have the same order as
-          // the jobs table.
-          if (!call.is_listed(job->namespace_) || !selection.contains(*job)) return !call.budget.is_used_up();
-          const std::string key = job->namespace_ + "," + job->id;
-          const auto make = [&call, &cluster, job] { return job_health_json(call, *job, cluster); };
-          if (!brief.is_enough()) return page->add(*job, key, job->create_index, make);
-          return page->add_brief(*job, key, job->create_index, brief.of(call, *job, cluster), make);
-        },
-        page->first_key(','));
+    const auto offer = [&](const state::Ref<model::Job>& job) {
+      if (!call.is_listed(job->namespace_) || !selection.contains(*job)) return !call.budget.is_used_up();
+      // A comma sorts before every character allowed in a namespace name, so the page keys have the same order as the
+      // jobs table.
+      const std::string key = job->namespace_ + "," + job->id;
+      const auto make = [&call, &cluster, job] { return job_health_json(call, *job, cluster); };
+      if (!brief.is_enough()) return page->add(*job, key, job->create_index, make);
+      return page->add_brief(*job, key, job->create_index, brief.of(call, *job, cluster), make);
+    };
+    const bool counts_routine = selection.wants_all() && wants_page_by_id(call, *page);
+    if (counts_routine || selection.wants_only_problems()) {
+      JobSurvey survey(call, cluster);
+      if (counts_routine) survey.add_first(*page);
+      const state::JobCensus::Tally routine =
+          survey.visit([&](const model::Job& job, const state::Ref<model::Job>& owner) {
+            return offer(state::Ref<model::Job>(owner, &job));
+          });
+      if (counts_routine) page->add_to_total(static_cast<std::uint64_t>(routine.jobs()));
+    } else {
+      call.state().jobs_from(call.namespace_(), selection.id_prefix(), offer, page->first_key(','));
+    }
     return page->answer(call);
   });
 }

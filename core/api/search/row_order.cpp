@@ -10,6 +10,7 @@
 #include <boost/json/object.hpp>
 
 #include "core/api/search/filter_value.hpp"
+#include "core/base/natural_order.hpp"
 
 namespace core::api {
 namespace {
@@ -28,24 +29,6 @@ void append_number(std::string& key, double rounded, std::uint64_t exact) {
   const auto bits = std::bit_cast<std::uint64_t>(rounded);
   append_big_endian(key, (bits & sign_bit) != 0 ? ~bits : bits | sign_bit);
   append_big_endian(key, exact);
-}
-
-// A run of digits becomes "0", its length and its digits. The final zero byte puts a text before its continuations.
-void append_natural_text(std::string& key, std::string_view text) {
-  while (!text.empty()) {
-    const char first = text.front();
-    const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
-    if (digits == 0) {
-      key += first >= 'A' && first <= 'Z' ? static_cast<char>(first - 'A' + 'a') : first == '\0' ? '\1' : first;
-    } else {
-      const std::size_t zeros = std::min(text.find_first_not_of('0'), digits);
-      key += '0';
-      key += static_cast<char>(digits - zeros + 1);
-      key += text.substr(zeros, digits - zeros);
-    }
-    text.remove_prefix(std::max<std::size_t>(digits, 1));
-  }
-  key += '\0';
 }
 
 bool is_field_of(describe::JsonView row, std::string_view name) {
@@ -105,7 +88,7 @@ boost::json::value RowField::follow(std::size_t part, describe::JsonView view, c
 
 std::string sort_key(const boost::json::value& value) {
   std::string key(1, value.is_string() ? '\3' : value.is_null() ? '\1' : '\2');
-  if (value.is_string()) append_natural_text(key, value.get_string());
+  if (value.is_string()) base::append_natural_text(key, value.get_string());
   if (value.is_bool()) append_number(key, value.get_bool() ? 1 : 0, 0);
   if (value.is_double()) append_number(key, value.get_double(), 0);
   if (value.is_uint64()) append_number(key, static_cast<double>(value.get_uint64()), value.get_uint64());

@@ -359,6 +359,7 @@ RC_GTEST_PROP(StateProperty, ShortlistsAgreeWithTheRows, ()) {
     hot.hot_allocs(add);
     hot.hot_evals(add);
     hot.hot_jobs("*", "", add);
+    hot.hot_jobs("*", "", [&](const auto& job) { return add(hot.job_summary(job->namespace_, job->id)); });
     hot.nodes("", add);
     hot.deployments("", [&](const auto& deployment) { return lists.count(*deployment, 1), true; });
     return lists;
@@ -367,6 +368,8 @@ RC_GTEST_PROP(StateProperty, ShortlistsAgreeWithTheRows, ()) {
   RC_ASSERT((state.shortlists() == expected));
   const State cold = state.with_dead_jobs_cold(true);
   RC_ASSERT((cold.shortlists().job_names() == expected.job_names()));
+  RC_ASSERT((cold.shortlists().census().tallies() == expected.census().tallies()));
+  RC_ASSERT((cold.shortlists().census().by_name() == expected.census().by_name()));
   RC_ASSERT((cold.shortlists().allocs_by_creation() == expected.allocs_by_creation()));
   RC_ASSERT((cold.shortlists().evals_by_creation() == expected.evals_by_creation()));
   RC_ASSERT((cold.shortlists().evals_by_namespace() == expected.evals_by_namespace()));

@@ -3,11 +3,13 @@
 #include <algorithm>
 
 #include "core/base/text.hpp"
+#include "core/model/host_tag.hpp"
 
 namespace core::server::ingress {
 namespace {
 
-constexpr std::string_view host_tag = "ingress.host=";
+using model::host_tag;
+
 constexpr std::size_t max_host_bytes = 64;  // lego puts the name into the certificate's common name
 
 bool has_port(const model::TaskGroup& group, const std::string& label) {

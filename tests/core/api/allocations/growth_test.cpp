@@ -39,6 +39,7 @@ class ReadGrowth : public Api {
                                            id, count);
       ASSERT_EQ(write("PUT", "/v1/jobs", body).status, 200);
       add_allocs(id, count);
+      now.wall = now.wall + 1ms;
     }
   }
   void add_allocs(const std::string& job_id, std::size_t count) {
@@ -139,6 +140,47 @@ TEST_F(ReadGrowth, TheSortedListOfJobsReadsNoAllocationOutsideItsPage) {
   const std::uint64_t of_few = steps_of(target);
   for (int job = 1; job < 20; ++job) add_allocs(fmt::format("app-{:04}", job), 9);
   EXPECT_LE(steps_of(target), of_few);
+}
+
+TEST_F(ReadGrowth, TheOverviewAndTheJobListReadNoJobThatIsRoutine) {
+  const std::string page = std::string(sorted_jobs) + "&namespace=*&per_page=5";
+  const std::string targets[] = {"/v1/overview?namespace=*", page, page + "&next_token=5",
+                                 page + "&health=failing&health=degraded"};
+  add_jobs(40, 2);
+  std::vector<std::uint64_t> of_few;
+  for (const std::string& target : targets) of_few.push_back(steps_of(target));
+  const std::int64_t healthy = read("/v1/overview").at("Jobs").at("healthy").as_int64();
+  add_jobs(360, 2);
+  for (std::size_t at = 0; at < of_few.size(); ++at)
+    EXPECT_LE(steps_of(targets[at]), of_few[at] * 6 / 5) << targets[at];
+  EXPECT_EQ(read("/v1/overview").at("Jobs").at("healthy"), healthy + 360);
+}
+
+TEST_F(ReadGrowth, TheOverviewFindsTheProblemsOfJobsThatHaveNotChangedForLong) {
+  const std::string first_node = view.own_node->id;
+  add_jobs(1, 2);
+  view.own_node->id = rng.uuid();
+  ASSERT_EQ(apply(state::RegisterNode{.node = *view.own_node}).error, "");
+  apply(state::UpdateNodeStatus{view.own_node->id, model::NodeStatus::ready, std::nullopt, {}, now.wall});
+  add_jobs(1, 2);
+  model::Allocation failed = *view.held.alloc(last_alloc);
+  add_jobs(60, 2);
+  const auto health_of_all = [&] {
+    boost::json::object counts;
+    for (const boost::json::value jobs = read("/v1/jobs/health"); const auto& job : jobs.as_array()) {
+      boost::json::value& count = counts[job.at("Health").as_string()];
+      count = count.is_null() ? 1 : count.as_int64() + 1;
+    }
+    return counts;
+  };
+  const boost::json::object before = health_of_all();
+  EXPECT_EQ(read("/v1/overview").at("Jobs"), before);
+  failed.client_status = model::ClientStatus::failed;
+  ASSERT_EQ(apply(state::UpdateAllocsFromClient{{failed}, {}, now.wall}).error, "");
+  apply(state::UpdateNodeStatus{first_node, model::NodeStatus::down, std::nullopt, {}, now.wall});
+  EXPECT_NE(health_of_all(), before);
+  EXPECT_EQ(read("/v1/overview").at("Jobs"), health_of_all());
+  expect_pages_of(sorted_jobs, sorted_jobs);
 }
 
 TEST_F(ReadGrowth, SortedPagesAddUpToTheList) {
