@@ -13,6 +13,7 @@ bool has_right_shortlists(const State& hot) {
   hot.hot_allocs(add);
   hot.hot_evals(add);
   hot.hot_jobs("*", "", add);
+  hot.hot_jobs("*", "", [&](const auto& job) { return add(hot.job_summary(job->namespace_, job->id)); });
   hot.nodes("", add);
   hot.deployments("", [&](const auto& deployment) { return lists.count(*deployment, 1), true; });
   return lists == hot.shortlists();

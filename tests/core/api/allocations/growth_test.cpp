@@ -137,6 +137,7 @@ TEST_F(ReadGrowth, APageSortedByStatusReadsNoOtherJobs) {
 TEST_F(ReadGrowth, TheSortedListOfJobsReadsNoAllocationOutsideItsPage) {
   const std::string target = std::string(sorted_jobs) + "&per_page=1";
   add_jobs(20, 1);
+  for (int job = 1; job < 20; ++job) add_allocs(fmt::format("app-{:04}", job), 1);  // one too many, so it is diagnosed
   const std::uint64_t of_few = steps_of(target);
   for (int job = 1; job < 20; ++job) add_allocs(fmt::format("app-{:04}", job), 9);
   EXPECT_LE(steps_of(target), of_few);
