@@ -37,9 +37,9 @@ Symptoms failed_placement(const Cluster& cluster, NodeId node, const core::model
   return out;
 }
 
-// The first `${NAME}` of the command that stands for a kept value, but has none. Nomad's own variables have a dot or
+// The first `${NAME}` of the texts that stands for a kept value, but has none. Nomad's own variables have a dot or
 // capitals. Standard input may be HCL or a script, so only the scenario's names count there.
-std::string missing_value(const Scenario& scenario, const OperatorCommand& command,
+std::string missing_value(const Scenario& scenario, const std::string& text, const std::string& input,
                           const std::map<std::string, std::string>& kept) {
   std::set<std::string> names;
   each_action(scenario, [&](Place, const Action& action) {
@@ -47,25 +47,32 @@ std::string missing_value(const Scenario& scenario, const OperatorCommand& comma
     if (other != nullptr && !other->keep.empty()) names.insert("${" + other->keep + "}");
   });
   if (names.empty()) return "";
-  std::string text = command.words;
-  for (const TextList* const list : {&command.says, &command.omits, &command.matches})
-    for (const std::string& one : list->all) text += "\n" + one;
   static const re2::RE2 plain_name(R"((\$\{[a-z][a-z0-9_-]*\}))");
   re2::StringPiece rest(text);
   for (std::string name; re2::RE2::FindAndConsume(&rest, plain_name, &name);) names.insert(name);
   for (const std::string& name : names)
-    if (!kept.contains(name) && (text.contains(name) || command.input.contains(name))) return name;
+    if (!kept.contains(name) && (text.contains(name) || input.contains(name))) return name;
   return "";
+}
+
+std::string expected_output(const OperatorCommand& command) {
+  std::string text;
+  for (const TextList* const list : {&command.says, &command.omits, &command.matches})
+    for (const std::string& one : list->all) text += one + "\n";
+  return text;
+}
+
+std::string no_value_error(const std::string& line, const std::string& name) {
+  return fmt::format("{}: {} has no value; an earlier command must succeed and name it with `keep`", line, name);
 }
 
 }  // namespace
 
 void Director::act(const Doing& doing, const OperatorCommand& command) {
-  if (const std::string name = missing_value(scenario_, command, kept_); !name.empty()) {
+  if (const std::string name = missing_value(scenario_, command.words, command.input, kept_); !name.empty()) {
     // A trial may have left out the step that keeps the value.
     if (only_ != nullptr) return tell(fmt::format("{} has no value, so nomad {} is left out", name, command.words));
-    scenario_error_ = fmt::format("{}: {} has no value; an earlier command must succeed and name it with `keep`",
-                                  scenario_.line_of(command.place), name);
+    scenario_error_ = no_value_error(scenario_.line_of(command.place), name);
     return;
   }
   Selector some;
@@ -121,6 +128,11 @@ std::string Director::with_kept_values(std::string text) const {
 }
 
 std::optional<std::string> Director::read_output(const OperatorCommand& command, const CommandLine::Ended& ended) {
+  // A value may have been kept while the command ran.
+  if (const std::string name = missing_value(scenario_, expected_output(command), "", kept_); !name.empty()) {
+    if (only_ == nullptr) scenario_error_ = no_value_error(scenario_.line_of(command.place), name);
+    return std::nullopt;
+  }
   const std::string printed = ended.output + ended.errors;
   const auto wrong = [&](std::string_view what, const std::string& text) {
     return fmt::format("{} \"{}\"", what, with_kept_values(text));
