@@ -17,6 +17,15 @@ using state::Table;
 
 Answer job_not_found() { return failure(404, "job not found"); }
 
+// The rows of earlier jobs with the same ID are hidden while there is a job, so registering or purging it changes a
+// list.
+std::uint64_t index_for_job(const Call& call, Table table) {
+  const std::uint64_t index = call.state().table_index(table);
+  if (index == 0) return 0;
+  const auto job = call.state().job(call.namespace_(), call.id);
+  return std::max(index, job != nullptr ? job->create_index : call.state().table_index(Table::jobs));
+}
+
 std::vector<state::Ref<model::Deployment>> deployments_of(const Call& call) {
   // Deployments of earlier jobs with the same ID are included only with `all`.
   const auto job = call.state().job(call.namespace_(), call.id);
@@ -85,8 +94,10 @@ Outcome job_allocations(Call& call) {
   const auto job = state.job(call.namespace_(), call.id);
   const bool all = call.query.flag("all");
   const AllocHealth health(call);
-  const std::uint64_t index = health.index(state.table_index(Table::allocs));
-  return read_from_zero(call, index, health.watched({watch::job_allocs(call.namespace_(), call.id)}), [&] {
+  const std::uint64_t index = health.index(index_for_job(call, Table::allocs));
+  auto watched =
+      health.watched({watch::job_allocs(call.namespace_(), call.id), watch::job(call.namespace_(), call.id)});
+  return read_from_zero(call, index, std::move(watched), [&] {
     state.allocs_of_job(call.namespace_(), call.id, [&](const auto& alloc) {
       const bool of_this_job = job == nullptr || alloc->job == nullptr || alloc->job->create_index == job->create_index;
       if (!all && !of_this_job) return true;
@@ -109,20 +120,24 @@ Outcome job_evaluations(Call& call) {
 }
 
 Outcome job_deployments(Call& call) {
-  return read(call, call.state().table_index(Table::deployments), {everything(Table::deployments)}, [&] {
-    JsonList out(call);
-    for (const auto& deployment : deployments_of(call)) out.add({&deployment_shape(), deployment.get()});
-    return out.answer();
-  });
+  return read(call, index_for_job(call, Table::deployments),
+              {everything(Table::deployments), watch::job(call.namespace_(), call.id)}, [&] {
+                JsonList out(call);
+                for (const auto& deployment : deployments_of(call)) out.add({&deployment_shape(), deployment.get()});
+                return out.answer();
+              });
 }
 
 Outcome job_latest_deployment(Call& call) {
-  return read(call, call.state().table_index(Table::deployments), {everything(Table::deployments)}, [&] {
-    const auto all = deployments_of(call);
-    const auto latest = std::max_element(
-        all.begin(), all.end(), [](const auto& a, const auto& b) { return a->create_index < b->create_index; });
-    return latest == all.end() ? json_answer(call, nullptr) : row_answer(call, {&deployment_shape(), latest->get()});
-  });
+  return read(call, index_for_job(call, Table::deployments),
+              {everything(Table::deployments), watch::job(call.namespace_(), call.id)}, [&] {
+                const auto all = deployments_of(call);
+                const auto latest = std::max_element(all.begin(), all.end(), [](const auto& a, const auto& b) {
+                  return a->create_index < b->create_index;
+                });
+                return latest == all.end() ? json_answer(call, nullptr)
+                                           : row_answer(call, {&deployment_shape(), latest->get()});
+              });
 }
 
 Outcome job_summary(Call& call) {

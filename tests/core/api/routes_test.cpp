@@ -91,6 +91,17 @@ TEST_F(Routes, EachListWakesOnWhatChangesIt) {
   EXPECT_TRUE(woken);
 }
 
+TEST_F(Routes, TheIndexOfAJobsAllocationsRisesWhenANewJobHidesThem) {
+  fill();
+  ASSERT_EQ(write("DELETE", "/v1/job/web?purge=true", "").status, 200);
+  const Answer before = get("/v1/job/web/allocations");
+  ASSERT_NE(before.body, "[]");
+  ASSERT_EQ(write("PUT", "/v1/jobs", job_body).status, 200);
+  const Answer after = get("/v1/job/web/allocations");
+  EXPECT_EQ(after.body, "[]");
+  EXPECT_GT(std::stoull(after.headers.at("X-Nomad-Index")), std::stoull(before.headers.at("X-Nomad-Index")));
+}
+
 // Found by LIN (scenarios/linearizable.yaml): two registrations in one batch of the log were both answered with the
 // index of the second.
 TEST_F(Routes, AWriteIsAnsweredWithItsOwnIndexThoughLaterOnesAreAppliedAlready) {
