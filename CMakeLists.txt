@@ -1,9 +1,14 @@
 # Compilers, warnings, packages; then the folders in dependency order.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 file(STRINGS core/base/release.hpp release REGEX "^#define NOMAD_VERSION ")
 string(REGEX MATCH "[0-9.]+" release "${release}")
 project(nomad VERSION ${release} LANGUAGES CXX)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS core/base/release.hpp)
+
+# The arm64 programs come from Debian 12's cross-compiler, which is GCC 12.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16 AND NOT CMAKE_CROSSCOMPILING)
+  message(FATAL_ERROR "The build needs GCC 16 or later, but ${CMAKE_CXX_COMPILER} is GCC ${CMAKE_CXX_COMPILER_VERSION}.")
+endif()
 
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -39,13 +44,13 @@ endif()
 
 # Warnings are errors with the compilers that CI has. Another compiler may warn of more, which must not stop a user's build.
 # .ci/run sets NOMAD_WERROR, so that warnings stop CI with any compiler.
-if(NOMAD_TESTS AND ("$ENV{NOMAD_WERROR}" OR "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)\\."))
+if(NOMAD_TESTS AND ("$ENV{NOMAD_WERROR}" OR "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 16|Clang 19)\\."))
   set(warnings_are_errors -Werror)
 endif()
 add_compile_options(-Wall -Wextra -Wpedantic ${warnings_are_errors} -Wnon-virtual-dtor -Woverloaded-virtual
   -fno-math-errno -ffp-contract=off)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  # False alarms of GCC 12's optimiser over inlined library code.
+  # False alarms of GCC's optimiser over inlined library code.
   add_compile_options(-Wno-maybe-uninitialized -Wno-restrict -Wno-stringop-overflow -Wno-array-bounds
     -Wno-stringop-overread -Wno-dangling-pointer -Wno-missing-field-initializers -fpch-preprocess)
   # GCC collects garbage from 128 MiB on, which a precompiled header alone fills: a sixth of the time, for some 200 MB more.
@@ -80,6 +85,7 @@ endif()
 add_compile_definitions(NOMAD_OWN_BUILD)
 
 find_package(Threads REQUIRED)
+find_package(Python3 3.15 REQUIRED COMPONENTS Interpreter)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json url container)
 find_package(fmt REQUIRED)
 find_package(Protobuf REQUIRED)
@@ -130,8 +136,8 @@ if(NOMAD_PROGRAMS AND CMAKE_CXX_FLAGS MATCHES "-O2")
     io-real/net/http io-real/outgoing)
   list(APPEND targets simulator_api simulator_generated simulator_debug simulator_page simulator_scenario simulator_serve simulator_shards
     simulator_try)
-  # Since GCC 13, -O2 turns these options on, and a unit without them cannot use the precompiled header.
-  if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_SYSTEM_PROCESSOR}" STREQUAL "GNU x86_64" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
+  # -O2 turns these options on, and a unit without them cannot use the precompiled header.
+  if("${CMAKE_CXX_COMPILER_ID} ${CMAKE_SYSTEM_PROCESSOR}" STREQUAL "GNU x86_64")
     set(like_the_header -munroll-only-small-loops -mvzeroupper)
   endif()
   # -O1 aligns only member functions, and mold 1.10 may fold one into an equal function at an odd address. A pointer to

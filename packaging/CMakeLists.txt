@@ -10,7 +10,6 @@ install(FILES completions/_nomad DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/vendor
 install(FILES completions/nomad.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d COMPONENT nomad)
 
 # The manual pages are generated from the programs' help output.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 install(CODE "
   execute_process(COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/manual.py
       $<TARGET_FILE:nomad> $<TARGET_FILE:nomad-sim> ${CMAKE_CURRENT_BINARY_DIR} COMMAND_ERROR_IS_FATAL ANY)

@@ -1,5 +1,4 @@
 # Bundles and compresses the web UI's scripts and styles into one C++ source file.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 find_program(ESBUILD esbuild REQUIRED)
 find_file(XTERM_JS xterm/lib/xterm.js PATHS /usr/share/nodejs REQUIRED)
 find_path(JS_MODULES react-dom/client.js PATHS /usr/share/nodejs REQUIRED)

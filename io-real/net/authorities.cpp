@@ -63,7 +63,7 @@ AuthorityFiles files_of_system() {
                            : AuthorityFiles{::X509_get_default_cert_file(), "/etc/ssl/certs/ca-certificates.crt"};
   std::istringstream list(folders);
   for (std::string folder; std::getline(list, folder, ':');)
-    add_files_below(folder, out);  // NOLINT(bugprone-unused-return-value): see above
+    std::ignore = add_files_below(folder, out);
   return out;
 }
 

@@ -6,7 +6,7 @@ set(archives
   boost_json=libboost1.81-dev boost_url=libboost1.81-dev cap=libcap-dev crypt=libcrypt-dev crypto=libssl-dev
   re2=libre2-dev ssl=libssl-dev xxhash=libxxhash-dev z=zlib1g-dev zstd=libzstd-dev)
 # Packages whose code is included through headers, the compiler or the web UI.
-set(other_packages libc6-dev libfmt-dev libspdlog-dev libstdc++-12-dev libjs-codemirror node-diff node-react-dom
+set(other_packages libc6-dev libfmt-dev libspdlog-dev libstdc++6 libjs-codemirror node-diff node-react-dom
   node-xterm)
 
 add_library(older_glibc OBJECT older_glibc.cpp)

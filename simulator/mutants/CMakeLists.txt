@@ -1,6 +1,5 @@
 # Generates the tables of known bugs in every build. With NOMAD_MUTANTS, also generates patched copies of the sources
 # and builds the libraries from them.
-find_package(Python3 COMPONENTS Interpreter REQUIRED)
 file(GLOB_RECURSE patches CONFIGURE_DEPENDS *.patch)
 set(made ${CMAKE_CURRENT_BINARY_DIR})
 set(tables ${made}/table.inc ${made}/hunts.inc)

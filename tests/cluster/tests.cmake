@@ -1,6 +1,5 @@
 # Real clusters under faults (README.md). They mostly wait, so they start early.
 if(TARGET nomad AND TARGET nomad-sim)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_executable(check_history cluster/check_history.cpp ${PROJECT_SOURCE_DIR}/simulator/rules/api/linear.cpp)
   target_link_libraries(check_history PRIVATE core_base fmt::fmt)
   set(cluster_environment NOMAD_BIN=$<TARGET_FILE:nomad> NOMAD_SIM_BIN=$<TARGET_FILE:nomad-sim>

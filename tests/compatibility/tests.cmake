@@ -1,6 +1,5 @@
 # Tests that the stored data and interfaces of earlier releases still work.
 if(TARGET nomad AND TARGET nomad-sim)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   file(GLOB compatibility_tests CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/compatibility/*_test.py)
   list(FILTER compatibility_tests EXCLUDE REGEX "/library_test.py$")
   add_test(NAME compatibility.library_test COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/compatibility/library_test.py)

@@ -1,5 +1,4 @@
 # Tests of the manual: its examples, its links and its generated tables.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME docs.links COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/docs/links_test.py)
 if(TARGET nomad AND TARGET nomad-sim)
   file(GLOB docs_tables CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/docs/tables/*.cpp)

@@ -2,7 +2,6 @@
 # `nomad` and works them through their HTTP API, command line, signals and sockets. They wait most of the time, and begin
 # first (COST). A test's name has no folder, so the names of the files are unique.
 if(TARGET nomad)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   file(GLOB_RECURSE e2e_tests CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/e2e/*_test.py)
   foreach(file IN LISTS e2e_tests)
     get_filename_component(name ${file} NAME_WE)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pathlib
 import shutil
 import subprocess
+import sys
 import tempfile
 import unittest
 
@@ -27,7 +28,7 @@ mkdir -p "$root/$inside"
 mount --bind "$shared" "$root/$inside"
 cd "$root"
 mount --no-mtab --move . /
-exec chroot . env --chdir=/root -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 "$@"
+exec chroot . env --chdir=/root -i PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 "$@"
 """
 
 
@@ -41,6 +42,28 @@ def make(test: unittest.TestCase, release: int, variant: str, *packages: str) ->
     (root / "etc").mkdir(exist_ok=True)
     shutil.copy("/etc/hosts", root / "etc")
     return root
+
+
+def add_toolchain(root: pathlib.Path) -> None:
+    """Copies this machine's GCC, CMake and Python into `root`. Each must be installed in a folder of its own."""
+    def gcc_file(name: str) -> pathlib.Path:
+        return pathlib.Path(subprocess.check_output(["g++", f"-print-file-name={name}"], text=True).strip()).resolve()
+
+    programs = {name: pathlib.Path(shutil.which(name) or name).resolve() for name in ("g++", "gcc", "cmake", "ctest")}
+    programs["python3"] = pathlib.Path(sys.executable).resolve()
+    # libgcc.a is in PREFIX/lib/gcc/TARGET/VERSION.
+    prefixes = [gcc_file("libgcc.a").parents[4], programs["cmake"].parents[1], programs["python3"].parents[1]]
+    for prefix in prefixes:
+        if prefix in map(pathlib.Path, ("/", "/usr", "/usr/local")):
+            raise RuntimeError(f"GCC, CMake or Python is installed in {prefix}, and cannot be copied alone")
+        subprocess.run(["cp", "--archive", "--parents", prefix, root], check=True)
+    for name, program in programs.items():
+        if any(program.is_relative_to(prefix) for prefix in prefixes):
+            (root / "usr/local/bin" / name).symlink_to(program)
+        else:  # a wrapper script
+            shutil.copy2(program, root / "usr/local/bin" / name)
+    (root / "etc/ld.so.conf.d/00-gcc.conf").write_text(f"{gcc_file('libstdc++.so.6').parent}\n", encoding="utf-8")
+    subprocess.run(["ldconfig", "-r", root], check=True)
 
 
 def enter(root: pathlib.Path, shared: str, inside: str = "") -> list[str]:

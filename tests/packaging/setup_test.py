@@ -18,6 +18,11 @@ class SetupTest(checkout.TestCase):
         for name in ("bash", "cat", "dirname", "env"):
             (self.root / "bin" / name).symlink_to(shutil.which(name) or name)
         self.environment["PATH"] = str(self.root / "bin")
+        self.tools({"g++": "16.2.0", "cmake": "cmake version 4.10.0", "python3": "Python 3.15.1"})
+
+    def tools(self, versions: dict[str, str]) -> None:
+        for name, version in versions.items():
+            self.program(f"bin/{name}", f"echo {version}")
 
     def distribution(self, lacks: str, installed: str = "nothing") -> None:
         """Sets up fake apt and dpkg commands. `lacks` and `installed` are shell patterns for the unavailable and the
@@ -40,6 +45,15 @@ class SetupTest(checkout.TestCase):
         output = self.run_here("scripts/setup", "--build", code=1)
         self.assertIn("does not offer: libfyaml-dev.", output)
         self.assertNotIn("apt-get install", output)
+
+    def test_names_each_tool_that_is_missing_or_too_old(self) -> None:
+        self.distribution(lacks="nothing")
+        self.tools({"g++": "12.2.0", "python3": "Python 3.9.2"})
+        (self.root / "bin/cmake").unlink()
+        self.assertEqual(self.run_here("scripts/setup", "--build", code=1).splitlines(),
+                         ["scripts/setup: put GCC 16.1 or later on the PATH as g++; found: 12.2",
+                          "scripts/setup: put CMake 4.4 or later on the PATH as cmake; found: none",
+                          "scripts/setup: put Python 3.15 or later on the PATH as python3; found: 3.9"])
 
     def test_leaves_a_complete_machine_alone(self) -> None:
         self.distribution(lacks="nothing", installed="*")

@@ -1,5 +1,4 @@
 # Tests the package's files without installing it. tests/e2e/agents/package_test.py tests the installation.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME packaging.units COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/packaging/units_test.py)
 set_tests_properties(packaging.units PROPERTIES ENVIRONMENT PYTHONDONTWRITEBYTECODE=1)
 add_test(NAME packaging.setup COMMAND ${Python3_EXECUTABLE} -B ${CMAKE_CURRENT_SOURCE_DIR}/packaging/setup_test.py -v)

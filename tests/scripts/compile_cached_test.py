@@ -5,7 +5,7 @@ import unittest
 
 import checkout
 
-PROJECT = """cmake_minimum_required(VERSION 3.25)
+PROJECT = """cmake_minimum_required(VERSION 4.4)
 project(small CXX)
 set(CMAKE_CXX_COMPILER_LAUNCHER {launcher} ${{PROJECT_SOURCE_DIR}} ccache)
 add_executable(small main.cpp)

@@ -1,6 +1,5 @@
 # Tests the web UI in headless Chromium. The cases of one part (PARTS in pages_test.py) share a cluster and a browser.
 if(TARGET nomad)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   foreach(part views changes pages)
     add_test(NAME ui.${part} COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/ui/pages_test.py -v)
     set_tests_properties(ui.${part} PROPERTIES TIMEOUT 900 COST 100 SKIP_RETURN_CODE 77 LABELS processes

@@ -2,7 +2,7 @@
 #
 #   cmake -S . -B build -Dnomad_DIR=<prefix>/lib/cmake/nomad
 #   cmake -S . -B build -DNOMAD_GIT=<URL> [-DNOMAD_REVISION=<branch, tag or commit>]
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(nomad_property_examples CXX)
 
 if(NOMAD_GIT)

@@ -1,6 +1,6 @@
 # cmake -DBUILD=... -DEXAMPLES=... -P: the package as its users meet it, first installed, then from the build folder; with
 # -DGIT=URL as a part of their own build. The installed package is also compared with those of earlier releases.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 set(scratch ${BUILD}/package_test)
 if(GIT)
   set(scratch ${BUILD}/package_test_of_git)

@@ -1,7 +1,6 @@
 # What is told of runs; and the page in a headless Chromium, as it is written by the program.
 if(TARGET simulator)
   nomad_test(tests_simulator_report simulator/report LINK simulator core_wire_rpc Boost::json fmt::fmt)
-  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   set(page_check ${Python3_EXECUTABLE} ${CMAKE_CURRENT_LIST_DIR}/page_check.py -v)
   add_test(NAME simulator.page COMMAND ${page_check} PageTest)
   add_test(NAME simulator.page_of_a_failure COMMAND ${page_check} PageOfAFailureTest)
