@@ -477,7 +477,7 @@ RC_GTEST_PROP(AgentConfigFiles, NoMutationIsFatal, ()) {
   const auto config = apply({}, whole);
   RC_ASSERT(config.has_value());
   validate(*config);
-  resolve_addresses(*config, {});
+  static_cast<void>(resolve_addresses(*config, {}));
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 // Tests that a response is computed once for several blocking queries, and is shared only if it is correct for each of
 // them.
+#include <stdexcept>
+
 #include "core/api/admission.hpp"
 #include "core/api/limits.hpp"
 #include "tests/core/api/fixture.hpp"
@@ -10,7 +12,11 @@ namespace {
 class SharedAnswers : public Api {
  protected:
   static Request request_for(const std::string& target) { return {"GET", target, {}, ""}; }
-  Admitted admitted(const std::string& target) { return admit(view, request_for(target), now, now.instant).value(); }
+  Admitted admitted(const std::string& target) {
+    auto admission = admit(view, request_for(target), now, now.instant);
+    if (!admission) throw std::runtime_error(target + " was refused");
+    return std::move(*admission);
+  }
   std::string key_of(const std::string& target) { return answer_key(request_for(target), admitted(target)); }
 };
 
