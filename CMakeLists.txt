@@ -158,6 +158,14 @@ if(NOMAD_PROGRAMS AND (NOMAD_MUTANTS OR NOMAD_SANITIZE) AND CMAKE_CXX_COMPILER_I
   nomad_precompile(headers_of_libraries_unoptimised TARGETS ${targets} OPTIONS -O0)
 endif()
 nomad_precompile(headers_of_libraries TARGETS ${all_targets})
+# By default, inlining may enlarge a unit by 40 %. GCC 16 uses all of that, which makes the programs a third larger. The
+# precompiled header needs the limit too, because its value replaces a unit's own.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_CROSSCOMPILING)
+  nomad_targets_of(targets ${PROJECT_SOURCE_DIR})
+  foreach(target IN LISTS targets)
+    target_compile_options(${target} PRIVATE --param=inline-unit-growth=10)
+  endforeach()
+endif()
 if(NOMAD_TESTS AND NOMAD_MUTANTS AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
   include(tests/coverage.cmake)
 endif()
