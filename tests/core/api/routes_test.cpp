@@ -96,7 +96,7 @@ TEST_F(Routes, TheIndexOfAJobsAllocationsRisesWhenANewJobHidesThem) {
   ASSERT_EQ(write("DELETE", "/v1/job/web?purge=true", "").status, 200);
   const Answer before = get("/v1/job/web/allocations");
   ASSERT_NE(before.body, "[]");
-  ASSERT_EQ(write("PUT", "/v1/jobs", job_body).status, 200);
+  ASSERT_EQ(write("PUT", "/v1/jobs", json::serialize(json::object{{"Job", json_of("job")}})).status, 200);
   const Answer after = get("/v1/job/web/allocations");
   EXPECT_EQ(after.body, "[]");
   EXPECT_GT(std::stoull(after.headers.at("X-Nomad-Index")), std::stoull(before.headers.at("X-Nomad-Index")));

@@ -39,7 +39,7 @@ class Schema : public testing::Test {
   void TearDown() override { fs::remove_all(folder_); }
 
   std::string validate(const std::vector<fs::path>& files) {
-    std::string command = "python3 " + tests::source_dir() + "/tests/simulator/scenario/validate.py " +
+    std::string command = "/usr/bin/python3 " + tests::source_dir() + "/tests/simulator/scenario/validate.py " +
                           (folder_ / "schema.json").string();
     for (const fs::path& file : files) command += " " + file.string();
     return output_of(command);
