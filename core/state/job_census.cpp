@@ -79,7 +79,9 @@ void JobCensus::change(const model::Job* before, const model::Job* after) {
 void JobCensus::count_reason(std::string_view namespace_, std::string_view job_id, std::int64_t more) {
   if (more == 0) return;
   const std::string key = job_key(namespace_, job_id);
-  if ((exceptions_.writable(key) += more) == 0) exceptions_.erase(key);
+  auto& count = exceptions_.writable(key);
+  count += more;
+  if (count == 0) exceptions_.erase(key);
 }
 
 }  // namespace core::state

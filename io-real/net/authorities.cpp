@@ -63,8 +63,7 @@ AuthorityFiles files_of_system() {
                            ? AuthorityFiles{bundle}
                            : AuthorityFiles{::X509_get_default_cert_file(), "/etc/ssl/certs/ca-certificates.crt"};
   std::istringstream list(folders);
-  for (std::string folder; std::getline(list, folder, ':');)
-    std::ignore = add_files_below(folder, out);
+  for (std::string folder; std::getline(list, folder, ':');) std::ignore = add_files_below(folder, out);
   return out;
 }
 

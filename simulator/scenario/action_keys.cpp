@@ -39,7 +39,8 @@ void describe(Keys<OperatorCommand>& keys) {
            "the agent to send the command to (default: any running server in the first region)")
       .key("exit", &OperatorCommand::exit, "expected exit code (default: 0, unless a fault interferes)")
       .key("may_fail", &OperatorCommand::may_fail, "accepts any exit code")
-      .key("says", &OperatorCommand::says, "text that the output must contain; not checked after an allowed failure")
+      .key("says", &OperatorCommand::also_says,
+           "text that the output must contain; not checked after an allowed failure")
       .key("omits", &OperatorCommand::omits, "text that it must not contain")
       .key("matches", &OperatorCommand::matches, "regular expressions that it must match")
       .key("keep", &OperatorCommand::keep,

@@ -51,13 +51,14 @@ struct OperatorCommand {
   Selectors on;               // empty: some server of the first region that is up
   std::optional<Count> exit;  // what it must exit with; without it: 0, unless faults came in its way
   bool may_fail = false;
-  TextList says;  // what it must print, if it succeeds
-  TextList omits;
-  TextList matches;  // regular expressions
-  std::string keep;  // the name under which later commands find its output
-  std::string input;
+  std::string says;  // what it must print, if it succeeds
   bool show = false;
   std::shared_ptr<const core::model::Job> job{};  // the job that it registers, if that is known before the run
+  TextList also_says{};
+  TextList omits{};
+  TextList matches{};  // regular expressions
+  std::string keep{};  // the name under which later commands find its output
+  std::string input{};
 };
 
 /// An operator has the clients' work moved away, and gives them new work later.

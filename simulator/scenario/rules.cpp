@@ -303,6 +303,10 @@ void check_operator(OperatorCommand& command, const yaml::Value& value, Reading&
   const Place place = place_of(value, "operator");
   command.folder = reading.folder(place).string();
   command.place = place;
+  if (std::vector<std::string>& texts = command.also_says.all; !texts.empty()) {
+    command.says = texts.front();
+    texts.erase(texts.begin());
+  }
   if (command.exit && command.may_fail)
     reading.fail(place_of(value, "may_fail"), "both may_fail and exit", "only one of them");
   for (const std::string& pattern : command.matches.all)

@@ -120,8 +120,7 @@ std::string refusal_of(const model::Job& job, const model::Namespace& namespace_
     const bool is_default = pool == model::pool_named(pools->default_);
     if (!is_default &&
         ((!pools->allowed.empty() && !matches_any(pools->allowed, pool)) || matches_any(pools->denied, pool)))
-      return fmt::format("job \"{}\" is not allowed to run in node pool \"{}\" by namespace \"{}\"", job.id, pool,
-                         namespace_.name);
+      return fmt::format("job \"{}\" {} \"{}\" by namespace \"{}\"", job.id, pool_refusal, pool, namespace_.name);
   }
   if (!namespace_.capabilities) return {};
   const model::NamespaceCapabilities& may = *namespace_.capabilities;

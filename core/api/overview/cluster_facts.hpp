@@ -67,6 +67,8 @@ class ClusterFacts {
   using JobIds = std::set<std::pair<std::string_view, std::string_view>>;  // namespace and ID
   /// The jobs with an allocation that has not ended, and whose node is down, disconnected, gone, awaited or draining.
   const JobIds& jobs_on_unsettled_nodes();
+  /// Whether an allocation of the job has not ended, and its node is down, disconnected, gone or awaited.
+  bool has_unreachable_allocs(const model::Job& job);
   /// Whether any client has found Consul.
   bool has_consul();
 

@@ -56,8 +56,8 @@ std::string missing_value(const Scenario& scenario, const std::string& text, con
 }
 
 std::string expected_output(const OperatorCommand& command) {
-  std::string text;
-  for (const TextList* const list : {&command.says, &command.omits, &command.matches})
+  std::string text = command.says + "\n";
+  for (const TextList* const list : {&command.also_says, &command.omits, &command.matches})
     for (const std::string& one : list->all) text += one + "\n";
   return text;
 }
@@ -137,7 +137,8 @@ std::optional<std::string> Director::read_output(const OperatorCommand& command,
   const auto wrong = [&](std::string_view what, const std::string& text) {
     return fmt::format("{} \"{}\"", what, with_kept_values(text));
   };
-  for (const std::string& text : command.says.all)
+  if (!printed.contains(with_kept_values(command.says))) return wrong("did not print", command.says);
+  for (const std::string& text : command.also_says.all)
     if (!printed.contains(with_kept_values(text))) return wrong("did not print", text);
   for (const std::string& text : command.omits.all)
     if (printed.contains(with_kept_values(text))) return wrong("printed", text);

@@ -10,6 +10,7 @@
 #include "core/describe/text.hpp"
 #include "core/model/unresponsive.hpp"
 #include "simulator/report/story.hpp"
+#include "simulator/worlds/cluster/command_line.hpp"
 
 namespace simulator::report {
 namespace {
@@ -170,3 +171,8 @@ std::vector<std::vector<Deeds::Done>> Deeds::named_in(std::string_view text) con
 }
 
 }  // namespace simulator::report
+
+void simulator::CommandLine::run(const std::string& words, const std::filesystem::path& folder, io_sim::NodeId node,
+                                 std::function<void(const Ended&)> done) {
+  run({words, folder}, node, std::move(done));
+}

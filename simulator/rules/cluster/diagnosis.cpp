@@ -11,7 +11,6 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/model/one_off.hpp"
-#include "core/trust/authority.hpp"
 #include "simulator/rules/api/values.hpp"
 #include "simulator/rules/checker.hpp"
 #include "simulator/rules/jobs/room.hpp"
@@ -338,7 +337,7 @@ class DiagnosisRule final : public Rule {
   }
 
   bool has_successor(const core::model::Node& old) const {
-    const bool has_unique_names = core::trust::trust_of(committed_) != nullptr;
+    const bool has_unique_names = committed_.row<core::state::ClusterTrusts>("trust") != nullptr;
     bool found = false;
     committed_.nodes("", [&](const auto& other) {
       found = other->name == old.name && (has_unique_names || other->http_addr == old.http_addr) &&

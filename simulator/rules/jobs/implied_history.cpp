@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/model/one_off.hpp"
-#include "core/server/leader/ingress/records.hpp"
 #include "simulator/rules/jobs/row_changes.hpp"
 
 namespace simulator::promises {
@@ -187,8 +186,7 @@ class Implications {
     ImpliedEntry& entry = add(after != nullptr ? Kind::variable_written : Kind::variable_deleted, variable.namespace_,
                               variable.path, is_required);
     if (excused("the leader deletes the ingress's records",
-                after == nullptr && variable.namespace_ == core::server::ingress::own_namespace &&
-                    variable.path.contains('/')))
+                after == nullptr && variable.namespace_ == "nomad-ingress" && variable.path.contains('/')))
       entry.is_required = false;
     entry.has_author = true;
     entry.from = before != nullptr ? static_cast<std::int64_t>(before->modify_index) : 0;

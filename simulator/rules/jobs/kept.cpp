@@ -1,5 +1,4 @@
 // KEPT: what an operator has set stays set until an operator changes it.
-#include "core/server/leader/ingress/records.hpp"
 #include "simulator/rules/jobs/list.hpp"
 
 namespace simulator::promises {
@@ -43,7 +42,7 @@ struct Kept final : Promise {
         keep(after->status == model::DeploymentStatus::running, "the pause of ", "/v1/deployment/pause/", after->id);
     for (const auto& [before, after] : change.variables)
       if (!after && !excused("the leader deletes the ingress's records",
-                             before->namespace_ == core::server::ingress::own_namespace && before->path.contains('/')))
+                             before->namespace_ == "nomad-ingress" && before->path.contains('/')))
         keep(true, "the variable ", "/v1/var/", before->path);
     const std::uint64_t configured = change.before.scheduler_config().modify_index;
     keep(configured > 0 && configured != change.after.scheduler_config().modify_index, "the scheduler's configuration",

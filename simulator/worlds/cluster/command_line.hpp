@@ -36,6 +36,8 @@ class CommandLine {
 
   /// Types the command at a terminal that asks `node`; `done` hears how it ended.
   void run(const Command& command, io_sim::NodeId node, std::function<void(const Ended&)> done);
+  void run(const std::string& words, const std::filesystem::path& folder, io_sim::NodeId node,
+           std::function<void(const Ended&)> done);
 
   /// A call that is not answered in this time is given up, as a user would.
   static constexpr core::Duration patience{60'000'000'000};

@@ -1,12 +1,14 @@
 #include "simulator/worlds/cluster/operator.hpp"
 
+#include "core/api/namespaces/namespaces.hpp"
+
 namespace simulator {
 namespace {
 
 // Nomad answers 500 to what a job file has wrong, too.
 bool is_refusal(const std::string& body) {
   return body.find("validation failed") != std::string::npos || body.find("rror parsing") != std::string::npos ||
-         body.find("error occurred") != std::string::npos || body.contains("is not allowed to run in node pool");
+         body.find("error occurred") != std::string::npos || body.contains(core::api::pool_refusal);
 }
 
 }  // namespace
@@ -40,7 +42,7 @@ void Operator::request_once(std::string method, std::string target, std::string 
                        });
 }
 
-void Operator::attempt(std::shared_ptr<Request> request) {
+void Operator::attempt(const std::shared_ptr<Request>& request) {
   io_sim::World& world = cluster_.world();
   if (++request->attempts > max_attempts) return request->done(Answer{});
   const std::uint64_t ask = ++request->ask;

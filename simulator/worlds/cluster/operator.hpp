@@ -46,7 +46,7 @@ class Operator {
     Answer last;
     Done failed;
   };
-  void attempt(std::shared_ptr<Request> request);
+  void attempt(const std::shared_ptr<Request>& request);
   std::map<std::string, std::string> headers() const;
   std::optional<NodeId> some_server(std::size_t region);
 
