@@ -94,7 +94,7 @@ class ParseRouteTest(support.TestCase):
             return False
         job = parsed[0].json()
         for kind, name in ("namespace", job["Namespace"]), ("node/pool", job["NodePool"]):
-            if name not in (None, "default", "all"):
+            if name not in (None, "", "default", "all"):
                 self.assertEqual(self.server.request("PUT", f"/v1/{kind}/{name}", {"Name": name}).status, 200)
         code, _, errors = self.server.nomad("job", "run", "-detach", str(file))
         # Registering the same job creates no new version.
