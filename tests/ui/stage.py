@@ -5,6 +5,7 @@ import json
 import os
 import tempfile
 import unittest
+import urllib.request
 
 import certificates
 import docker_engine
@@ -76,6 +77,8 @@ class Stage:
     def start(self):
         self.authority = certificates.Authority(os.path.join(self.folder, "tls"))
         os.environ["SSL_CERT_FILE"] = os.environ["NOMAD_CACERT"] = self.authority.ca
+        # An opener reads the trusted certificates when it is built.
+        support.Agent.opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         self.start_servers()
         self.engine = docker_engine.Engine()
         self.start_clients()
