@@ -7,8 +7,9 @@ namespace {
 
 // Nomad answers 500 to what a job file has wrong, too.
 bool is_refusal(const std::string& body) {
-  return body.find("validation failed") != std::string::npos || body.find("rror parsing") != std::string::npos ||
-         body.find("error occurred") != std::string::npos || body.contains(core::api::pool_refusal);
+  if (body.contains(core::api::pool_refusal)) return true;
+  // Not our words: Nomad's API
+  return body.contains("validation failed") || body.contains("rror parsing") || body.contains("error occurred");
 }
 
 }  // namespace
