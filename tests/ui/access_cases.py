@@ -96,6 +96,7 @@ class SignIn(stage.Case):
         key = login_test.Key(self.stage.folder, "RS512")
         jwt = key.token({"sub": "ci", "iat": int(time.time()), "exp": int(time.time()) + 3600})
         self.ui.click("Sign out")
+        self.ui.see("Sign in", where=".topbar")
         self.ui.fill("Secret ID of a token", jwt)
         self.ui.type("Enter")
         self.ui.see("no auth method of type JWT", where="[role=alert]")
