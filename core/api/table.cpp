@@ -225,7 +225,7 @@ constexpr Route table[] = {
     {Method::get, "/v1/scaling/policy/:uuid", By::follower, in_namespace("read-scaling-policy"), scaling_policy,
      Waits::for_a_change},
     Route{Method::put, "/v1/search", By::follower, ByHandler{"any"}, search}.quick(),
-    {Method::put, "/v1/search/fuzzy", By::follower, ByHandler{"any"}, fuzzy_search},
+    Route{Method::put, "/v1/search/fuzzy", By::follower, ByHandler{"any"}, fuzzy_search}.quick(),
     {Method::get, "/v1/namespaces", By::follower, AnyToken{}, namespaces_list, Waits::for_a_change},
     {Method::put, "/v1/namespaces", By::authority, Management{}, namespace_write},
     {Method::put, "/v1/namespace", By::authority, Management{}, namespace_write},

@@ -8,11 +8,13 @@
 #include <utility>
 
 #include <fmt/format.h>
+#include <boost/describe/class.hpp>
 
 #include "core/api/jobs/job_intake.hpp"
 #include "core/api/jobs/job_source.hpp"
 #include "core/api/jobs/spec.hpp"
 #include "core/api/routes.hpp"
+#include "core/api/shape_builder.hpp"
 #include "core/describe/hash.hpp"
 #include "core/describe/json.hpp"
 #include "core/jobspec/support.hpp"
@@ -38,18 +40,30 @@ std::string policy_id(const model::Job& job, const model::TaskGroup& group) {
   return Rng(hasher.value()).uuid();
 }
 
-json::object policy_stub(const model::Job& job, const model::TaskGroup& group) {
-  const model::ScalingPolicy& policy = *group.scaling;
-  return {{"ID", policy_id(job, group)},
-          {"Enabled", policy.enabled && !job.stop},  // autoscalers must skip stopped jobs
-          {"Type", policy.type},
-          {"Target", {{"Namespace", job.namespace_}, {"Job", job.id}, {"Group", group.name}}},
-          {"CreateIndex", job.create_index},
-          {"ModifyIndex", job.job_modify_index}};
+struct PolicyStub {
+  std::string id;
+  bool enabled = false;
+  std::string type;
+  std::map<std::string, std::string> target;
+  std::uint64_t create_index = 0;
+  std::uint64_t modify_index = 0;
+};
+BOOST_DESCRIBE_STRUCT(PolicyStub, (), (id, enabled, type, target, create_index, modify_index))
+
+PolicyStub policy_stub(const model::Job& job, const model::TaskGroup& group) {
+  PolicyStub out{.id = policy_id(job, group),
+                 .enabled = group.scaling->enabled && !job.stop,  // autoscalers must skip stopped jobs
+                 .type = group.scaling->type,
+                 .create_index = job.create_index,
+                 .modify_index = job.job_modify_index};
+  out.target.emplace("Namespace", job.namespace_);
+  out.target.emplace("Job", job.id);
+  out.target.emplace("Group", group.name);
+  return out;
 }
 
 json::object policy_json(const model::Job& job, const model::TaskGroup& group) {
-  json::object out = policy_stub(job, group);
+  json::object out = describe::to_json(policy_stub(job, group)).as_object();
   out["Policy"] = group.scaling->policy;
   out["Min"] = group.scaling->min.value_or(0);
   out["Max"] = group.scaling->max;
@@ -58,10 +72,11 @@ json::object policy_json(const model::Job& job, const model::TaskGroup& group) {
 
 /// Calls visit(job, group) for each group that has a policy.
 template <class Visit>
-void for_each_policy(const state::State& state, const std::string& namespace_, Visit visit) {
+void for_each_policy(const Call& call, const std::string& namespace_, Visit visit) {
+  const state::State& state = call.state();
   const std::string prefix = namespace_ == "*" ? "" : state::job_key(namespace_, "");
   state.shortlists().scaled_jobs().for_each_from(prefix, [&](const std::string& key, bool /*listed*/) {
-    if (!key.starts_with(prefix)) return false;
+    if (!key.starts_with(prefix) || !spend_on_row(call.budget)) return false;
     const state::Ref<model::Job> job = state.row<state::Jobs>(key);
     for (const model::TaskGroup& group : job->task_groups)
       if (group.scaling) visit(job, group);
@@ -177,7 +192,7 @@ bool may_search_scaling_policies(const Call& call) {
 std::vector<std::string> find_scaling_policies(const Call& call, const std::string& prefix) {
   const std::string wanted = stored_id(prefix);
   std::vector<std::string> out;
-  for_each_policy(call.state(), call.namespace_(), [&](const auto& job, const model::TaskGroup& group) {
+  for_each_policy(call, call.namespace_(), [&](const auto& job, const model::TaskGroup& group) {
     if (!spend_on_row(call.budget)) return;
     if (!call.may("read-job", job->namespace_) && !call.may("list-scaling-policies", job->namespace_)) return;
     if (std::string id = policy_id(*job, group); id.starts_with(wanted)) out.push_back(std::move(id));
@@ -269,17 +284,17 @@ Outcome scaling_policies(Call& call) {
   const std::string id = id_prefix(call);
   return read(call, call.state().table_index(Table::jobs), {prefix(watch::all(Table::jobs))}, [&] {
     // Page needs the rows sorted by policy ID, which differs from the job order.
-    std::map<std::string, std::pair<state::Ref<model::Job>, const model::TaskGroup*>> by_id;
-    for_each_policy(call.state(), call.namespace_(), [&](const auto& job, const model::TaskGroup& group) {
+    std::map<std::string, PolicyStub> by_id;
+    for_each_policy(call, call.namespace_(), [&](const auto& job, const model::TaskGroup& group) {
       if (!call.is_listed(job->namespace_)) return;
       if (!job_id.empty() && job->id != job_id) return;
       if (!type.empty() && group.scaling->type != type) return;
-      if (std::string own = policy_id(*job, group); own.starts_with(id)) by_id.try_emplace(std::move(own), job, &group);
+      PolicyStub stub = policy_stub(*job, group);
+      if (std::string own = stub.id; own.starts_with(id)) by_id.try_emplace(std::move(own), std::move(stub));
     });
-    for (const auto& [own, of] : by_id)
-      if (!page->add(*of.first, own, of.first->create_index,
-                     [held = of] { return policy_stub(*held.first, *held.second); }))
-        break;
+    const describe::JsonShape& shape = made_once<plain_shape<PolicyStub>>();
+    for (const auto& [own, stub] : by_id)
+      if (!page->add(stub, own, stub.create_index, {shape, shape})) break;
     return page->answer(call);
   });
 }
@@ -287,7 +302,7 @@ Outcome scaling_policies(Call& call) {
 Outcome scaling_policy(Call& call) {
   return read(call, call.state().table_index(Table::jobs), {prefix(watch::all(Table::jobs))}, [&] {
     std::optional<json::object> found;
-    for_each_policy(call.state(), "*", [&](const auto& job, const model::TaskGroup& group) {
+    for_each_policy(call, "*", [&](const auto& job, const model::TaskGroup& group) {
       if (!found && policy_id(*job, group) == call.id && call.may("read-scaling-policy", job->namespace_))
         found = policy_json(*job, group);
     });

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <initializer_list>
+#include <iterator>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -12,11 +14,12 @@
 
 #include <fmt/format.h>
 
-#include <boost/json/array.hpp>
+#include <boost/describe/class.hpp>
 
 #include "core/api/jobs/scaling.hpp"
 #include "core/api/read_ahead.hpp"
 #include "core/api/routes.hpp"
+#include "core/api/shape_builder.hpp"
 #include "core/api/variables/variable_access.hpp"
 #include "core/api/volumes/search.hpp"
 #include "core/state/shortlists.hpp"
@@ -24,7 +27,6 @@
 namespace core::api {
 namespace {
 
-namespace json = boost::json;
 using state::Table;
 
 constexpr std::size_t shortest_text = 2;
@@ -40,33 +42,52 @@ using Match = MatchOf<std::string, std::vector<std::string>>;
 using MatchView = MatchOf<std::string_view, std::span<const std::string_view>>;
 
 // Earlier matches sort first, then shorter names.
-template <class Other>
-bool ranks_before(const Other& a, const Match& b) {
-  if (a.at != b.at) return a.at < b.at;
-  if (a.name.size() != b.name.size()) return a.name.size() < b.name.size();
-  if (const int order = a.name.compare(b.name); order != 0) return order < 0;
-  return std::lexicographical_compare(a.scope.begin(), a.scope.end(), b.scope.begin(), b.scope.end());
-}
+struct RanksBefore {
+  template <class Other>
+  bool operator()(const Other& a, const Match& b) const {
+    if (a.at != b.at) return a.at < b.at;
+    if (a.name.size() != b.name.size()) return a.name.size() < b.name.size();
+    if (const int order = a.name.compare(b.name); order != 0) return order < 0;
+    return std::lexicographical_compare(a.scope.begin(), a.scope.end(), b.scope.begin(), b.scope.end());
+  }
+};
 
 /// The matches of one context that the response shows.
 struct BestMatches {
-  std::vector<Match> heap;  // its top ranks last
+  std::multiset<Match, RanksBefore> best;
   bool is_truncated = false;
 
+  bool is_changed_by(const MatchView& match) const { return !is_truncated || RanksBefore{}(match, *best.rbegin()); }
   void add(const MatchView& match) {
-    if (heap.size() < max_found) {
-      heap.emplace_back();
-    } else {
-      is_truncated = true;
-      if (!ranks_before(match, heap.front())) return;
-      std::ranges::pop_heap(heap, ranks_before<Match>);
-    }
-    heap.back().at = match.at;
-    heap.back().name = match.name;
-    heap.back().scope.assign(match.scope.begin(), match.scope.end());
-    std::ranges::push_heap(heap, ranks_before<Match>);
+    if (!is_changed_by(match)) return;
+    best.insert(best.end(), {match.at, std::string(match.name), {match.scope.begin(), match.scope.end()}});
+    if (best.size() <= max_found) return;
+    is_truncated = true;
+    best.erase(std::prev(best.end()));
   }
 };
+
+struct ShownMatch {
+  std::string id;
+  std::vector<std::string> scope;
+};
+BOOST_DESCRIBE_STRUCT(ShownMatch, (), (id, scope))
+
+struct FuzzyResponse {
+  std::map<std::string, std::vector<ShownMatch>> matches;
+  std::map<std::string, bool> truncations;
+  std::uint64_t index = 0;
+  std::int64_t last_contact = 0;
+  bool known_leader = false;
+};
+BOOST_DESCRIBE_STRUCT(FuzzyResponse, (), (matches, truncations, index, last_contact, known_leader))
+
+describe::JsonShape make_fuzzy_response_shape() {
+  describe::JsonShape out = plain_shape<FuzzyResponse>();
+  out.member("Matches").null_when_empty = false;
+  out.member("Matches").member("Scope").omit_empty = true;
+  return out;
+}
 
 class FuzzySearch {
  public:
@@ -74,30 +95,36 @@ class FuzzySearch {
 
   // Every searched context appears in the response, even without matches.
   void look_for(std::string_view kind, Table table) {
-    truncated_.emplace(kind, false);
-    index_ = std::max(index_, call_.state().table_index(table));
+    response_.truncations.emplace(kind, false);
+    response_.index = std::max(response_.index, call_.state().table_index(table));
   }
-  void consider(std::string_view kind, std::string_view name, std::initializer_list<std::string_view> scope) {
-    if (name.size() < text_.size()) return;
-    if (!call_.budget.spend(1 + (name.size() - text_.size() + 1) * text_.size() / 8)) return;
-    state::fold_case(name, folded_);
-    if (const std::size_t at = folded_.find(text_); at != std::string::npos)
-      add(found_[kind], {at, name, {scope.begin(), scope.size()}});
+  /// `is_visible` is asked only about a match. Returns false once the budget is used up.
+  bool consider(std::string_view kind, std::string_view name, std::initializer_list<std::string_view> scope,
+                base::FunctionRef<bool()> is_visible) {
+    if (name.size() < text_.size()) return call_.budget.spend(steps_of_a_name);
+    if (!call_.budget.spend(steps_of_a_name + (name.size() - text_.size() + 1) * text_.size() / 8)) return false;
+    const MatchView match{state::find_folded(name, text_), name, {scope.begin(), scope.size()}};
+    if (match.at != std::string::npos && wants(kind, match) && is_visible()) add(kind, match);
+    return true;
+  }
+  bool consider(std::string_view kind, std::string_view name, std::initializer_list<std::string_view> scope) {
+    return consider(kind, name, scope, [] { return true; });
   }
   void consider_jobs() {
+    using Found = state::JobNames::Found;
     // In the order of JobNames::Kind.
     static constexpr auto contexts = std::to_array<std::string_view>(
         {"jobs", "groups", "services", "tasks", "services", "images", "commands", "classes"});
-    std::array<BestMatches*, contexts.size()> lists{};
+    const auto context_of = [](const Found& found) { return contexts[static_cast<unsigned char>(found.kind)]; };
     std::string_view seen;  // the last namespace checked
     bool is_listed = false;
-    call_.state().shortlists().job_names().find(text_, call_.budget, [&](const state::JobNames::Found& found) {
-      if (std::exchange(seen, found.scope.front()) != found.scope.front()) is_listed = call_.is_listed(seen);
-      if (!is_listed) return;
-      const auto kind = static_cast<std::size_t>(static_cast<unsigned char>(found.kind));
-      if (lists[kind] == nullptr) lists[kind] = &found_[contexts[kind]];
-      add(*lists[kind], {found.at, found.name, found.scope});
-    });
+    call_.state().shortlists().job_names().find(
+        text_, call_.budget,
+        [&](const Found& found) {
+          if (std::exchange(seen, found.scope.front()) != found.scope.front()) is_listed = call_.is_listed(seen);
+          if (is_listed) add(context_of(found), {found.at, found.name, found.scope});
+        },
+        [&](const Found& best) { return wants(context_of(best), {best.at, best.name, best.scope}); });
   }
   // Adds the results of an ID prefix search. The context gets a list in the response even if `ids` is empty.
   void take_ids(std::string_view kind, const std::vector<std::string>& ids) {
@@ -106,39 +133,39 @@ class FuzzySearch {
   }
 
   Answer answer() {
-    json::object matches;
-    json::object truncations;
-    for (const auto& [kind, truncated] : truncated_) truncations[kind] = truncated;
     for (auto& [kind, found] : found_) {
-      std::ranges::sort_heap(found.heap, ranks_before<Match>);
-      if (found.is_truncated) truncations[kind] = true;
-      json::array& out = matches[kind].emplace_array();
-      for (const Match& match : found.heap) {
-        json::object one{{"ID", match.name}};
-        if (!match.scope.empty()) one["Scope"] = json::array(match.scope.begin(), match.scope.end());
-        out.push_back(std::move(one));
+      if (found.is_truncated) response_.truncations[std::string(kind)] = true;
+      std::vector<ShownMatch>& shown = response_.matches[std::string(kind)];
+      shown.reserve(found.best.size());
+      while (!found.best.empty()) {
+        auto first = found.best.extract(found.best.begin());
+        shown.push_back({std::move(first.value().name), std::move(first.value().scope)});
       }
     }
-    Answer out = json_answer(call_, json::object{{"Matches", std::move(matches)},
-                                                 {"Truncations", std::move(truncations)},
-                                                 {"Index", index_},
-                                                 {"LastContact", last_contact_ms(call_.view)},
-                                                 {"KnownLeader", knows_leader(call_.view)}});
-    add_query_headers(call_, index_, out);
+    response_.last_contact = last_contact_ms(call_.view);
+    response_.known_leader = knows_leader(call_.view);
+    Answer out = row_answer(call_, {&made_once<make_fuzzy_response_shape>(), &response_});
+    add_query_headers(call_, response_.index, out);
     return out;
   }
 
  private:
-  void add(BestMatches& found, const MatchView& match) const {
-    const bool grows = found.heap.size() < max_found;
-    if (call_.budget.spend(grows ? 100 : 10, grows ? 256 + match.name.size() : 0)) found.add(match);
+  static constexpr std::uint64_t steps_of_a_name = 4;
+
+  /// Whether such a match would change the response.
+  bool wants(std::string_view kind, const MatchView& match) const {
+    const auto found = found_.find(kind);
+    return found == found_.end() || found->second.is_changed_by(match);
+  }
+  void add(std::string_view kind, const MatchView& match) {
+    BestMatches& found = found_[kind];
+    const bool grows = found.best.size() < max_found;
+    if (call_.budget.spend(grows ? 30 : 10, grows ? 256 + match.name.size() : 0)) found.add(match);
   }
 
   const Call& call_;
   std::string text_;
-  std::string folded_;  // of the name that is being considered
-  std::uint64_t index_ = 0;
-  std::map<std::string, bool, std::less<>> truncated_;
+  FuzzyResponse response_;
   std::map<std::string_view, BestMatches> found_;  // the keys are literals
 };
 
@@ -148,39 +175,42 @@ std::vector<std::string> ids_with(const Call& call, const std::string& prefix) {
   std::vector<std::string> out;
   (call.state().*visit_rows)(stored_id(prefix), [&](const auto& row) {
     if (call.is_listed(row->namespace_)) out.push_back(row->id);
-    return out.size() <= max_found;
+    return out.size() <= max_found && call.budget.spend(0);
   });
   return out;
 }
 
 void look_at_jobs(Call& /*call*/, const std::string&, FuzzySearch& search) { search.consider_jobs(); }
 void look_at_allocs(Call& call, const std::string&, FuzzySearch& search) {
+  constexpr std::uint64_t steps_to_unpack = 300;
   const auto scan = [&](const auto& offer) { call.state().scan_allocs("", state::every_cold_row, offer); };
-  read_ahead<model::Allocation>(scan, [&](const model::Allocation& alloc, const auto& /*owner*/) {
-    if (call.is_listed(alloc.namespace_)) search.consider("allocs", alloc.name, {alloc.namespace_, alloc.id});
-    return call.budget.spend(0);
+  read_ahead<model::Allocation>(scan, [&](const model::Allocation& alloc, const auto& owner) {
+    return call.budget.spend(owner != nullptr ? steps_to_unpack : 10) &&
+           search.consider("allocs", alloc.name, {alloc.namespace_, alloc.id},
+                           [&] { return call.is_listed(alloc.namespace_); });
   });
 }
 void look_at_nodes(Call& call, const std::string&, FuzzySearch& search) {
-  call.state().nodes("", [&](const auto& node) {
-    search.consider("nodes", node->name, {node->id});
-    return true;
-  });
+  call.state().nodes("", [&](const auto& node) { return search.consider("nodes", node->name, {node->id}); });
 }
 void look_at_node_pools(Call& call, const std::string&, FuzzySearch& search) {
   for (const auto& [name, pool] : call.state().node_pools())
-    if (call.identity.rights->in_node_pool(name).may("read")) search.consider("node_pools", name, {name});
+    if (!search.consider("node_pools", name, {name},
+                         [&] { return call.identity.rights->in_node_pool(name).may("read"); }))
+      return;
 }
 void look_at_namespaces(Call& call, const std::string&, FuzzySearch& search) {
   for (const auto& [name, namespace_] : call.state().namespaces())
-    if (call.identity.rights->in_namespace(name).may_anything()) search.consider("namespaces", name, {});
+    if (!search.consider("namespaces", name, {},
+                         [&] { return call.identity.rights->in_namespace(name).may_anything(); }))
+      return;
 }
 void look_at_variables(Call& call, const std::string&, FuzzySearch& search) {
   const std::string wanted = call.namespace_();
   call.state().rows<state::Variables>(wanted == "*" ? "" : state::pair_key(wanted, ""), [&](const auto& variable) {
-    if (may_use_variable(call, "list", variable->namespace_, variable->path))
-      search.consider("vars", variable->path, {variable->namespace_, variable->path});
-    return true;
+    return search.consider("vars", variable->path, {variable->namespace_, variable->path}, [&] {
+      return spend_on_row(call.budget) && may_use_variable(call, "list", variable->namespace_, variable->path);
+    });
   });
 }
 void look_at_evals(Call& call, const std::string& text, FuzzySearch& search) {

@@ -249,6 +249,17 @@ TEST_F(ReadGrowth, GaugesAndTheFuzzySearchBuildNothingForEachJob) {
   EXPECT_LE(allocations_of(fuzzy), of_few[2] + 10);
 }
 
+TEST_F(ReadGrowth, AFuzzySearchDoesNotReadEachJobThatMatches) {
+  const auto steps = [&](const std::string& text) {
+    return steps_of("/v1/search/fuzzy", fmt::format(R"({{"Text": "{}", "Context": "jobs"}})", text));
+  };
+  add_jobs(200, 1);
+  const std::uint64_t of_few[] = {steps("app"), steps("true")};
+  add_jobs(1800, 1);
+  EXPECT_LE(steps("app"), of_few[0] * 5 / 4);
+  EXPECT_LE(steps("true"), of_few[1] * 5 / 4);
+}
+
 TEST_F(ReadGrowth, NoReadLeavesEventsUnpacked) {
   add_jobs(1, 2);
   model::Allocation failed = *view.held.alloc(last_alloc);
