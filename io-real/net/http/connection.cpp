@@ -299,6 +299,20 @@ void Connection::answer(world::ApiAnswered answer) {
   wait_to_read();
 }
 
+void Connection::queue_slice() {
+  shop_->slicing.push_back(weak_from_this());
+  if (shop_->slicing.size() == 1) post_slice(socket_.get_executor(), shop_);
+}
+
+// Asio polls the sockets between two of these handlers.
+void Connection::post_slice(const Socket::executor_type& executor, std::shared_ptr<HttpShop> shop) {
+  asio::post(executor, [executor, shop = std::move(shop)]() mutable {
+    if (const auto first = shop->slicing.front().lock()) first->send_slice();
+    shop->slicing.pop_front();
+    if (!shop->slicing.empty()) post_slice(executor, std::move(shop));
+  });
+}
+
 void Connection::send_slice() {
   if (over_ || !writer_.has_slices() || !outbox_.empty()) return;
   std::string bytes = writer_.next_slice();
@@ -360,7 +374,7 @@ void Connection::flush() {
   switch (outbox_.write_to(socket_.native_handle(), error)) {
     case Attempt::done:
       if (writer_.has_slices()) {
-        asio::post(socket_.get_executor(), [self = shared_from_this()] { self->send_slice(); });
+        queue_slice();
         return expire(shop_->limits.progress_timeout);
       }
       tell_what_is_out();

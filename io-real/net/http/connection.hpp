@@ -51,6 +51,9 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void report_body_parts();
   /// False if all bodies together would be too much.
   bool hold_bytes(std::size_t bytes) { return shop_->hold(body_share_, bytes); }
+  /// Connections send their slices in turns, so that a request waits for one slice, and not for one of each.
+  void queue_slice();
+  static void post_slice(const Socket::executor_type& executor, std::shared_ptr<HttpShop> shop);
   void send_slice();
   void refuse(std::uint16_t status, const std::string& text);
   void answered_in_full();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <deque>
 #include <map>
 #include <memory>
 #include <string>
@@ -49,6 +50,7 @@ struct HttpShop {
   std::map<core::world::RequestId, std::shared_ptr<Connection>> waiting;  // requests core has not answered in full
   std::map<core::world::RequestId, std::shared_ptr<WebSocket>> web_sockets;
   std::map<Connection*, std::weak_ptr<Connection>> connections;
+  std::deque<std::weak_ptr<Connection>> slicing;  // those that wait for their turn to send a slice of a long body
   bool stopping = false;
   std::array<char, 64 * 1024> buffer;  // one for all: an idle connection costs no memory
 

@@ -282,6 +282,21 @@ TEST(HttpServer, BigAnswersArriveWhole) {
   EXPECT_TRUE(client.read_to_end() == big);
 }
 
+TEST(HttpServer, AReaderThatStallsOrLeavesHoldsUpNoOtherBigAnswer) {
+  const std::string big(20'000'000, 'x');
+  RunningServer server(
+      {}, [&](const world::ApiRequested& asked) { return world::ApiAnswered{asked.request, 200, {}, big, false}; });
+  RawClient stalls(server.address);
+  RawClient leaves(server.address);
+  RawClient reads(server.address);
+  for (RawClient* client : {&stalls, &leaves, &reads})
+    client->send("GET /big HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+  for (RawClient* client : {&stalls, &leaves, &reads}) client->read_until("\r\n\r\n");
+  leaves.abort();
+  EXPECT_TRUE(reads.read_to_end() == big);
+  EXPECT_TRUE(stalls.read_to_end() == big);
+}
+
 TEST(HttpServer, SilenceAndSlownessEndTheConnection) {
   RunningServer::Limits limits;
   limits.header_timeout = 20ms;
