@@ -348,7 +348,7 @@ void Loop::Impl::wake_if_due() {
 void Loop::Impl::tell(const world::Event& event) {
   if (startup_events_left > 0) {
     --startup_events_left;
-    limit_startup_pages();
+    limit_mapped_code();
   }
   const auto read = clock::now();
   now = {std::max(now.instant, read.instant), read.wall};

@@ -95,7 +95,8 @@ void unmap_startup_pages() {
   if (!may_be_debugged()) ::dl_iterate_phdr(unmap_unwritable_segments, nullptr);
 }
 
-void limit_startup_pages() {
+void limit_mapped_code() {
+  if (is_large()) return;
   constexpr long max_mapped_bytes = 10L << 20U;
   long size = 0;
   long resident = 0;

@@ -17,8 +17,8 @@ void use_huge_pages();
 /// cache and are faulted in again on demand.
 void unmap_startup_pages();
 
-/// The same, but only if more pages of files are mapped than an idle agent needs. Call it between the steps of the
-/// start.
-void limit_startup_pages();
+/// The same, but only if more pages of files are mapped than an idle agent needs, and only in a small process.
+/// Call it between the steps of the start, and after a burst of work.
+void limit_mapped_code();
 
 }  // namespace io_real::loop

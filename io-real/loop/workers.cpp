@@ -66,7 +66,10 @@ void Workers::wait_for_work(std::unique_lock<std::mutex>& lock) {
     const bool is_first = !std::exchange(was_idle_, true);
     lock.unlock();
     return_free_memory();
-    if (is_first) unmap_startup_pages();
+    if (is_first)
+      unmap_startup_pages();
+    else if (done == 0)
+      limit_mapped_code();
     lock.lock();
   }
   changed_.wait(lock, has_work);
