@@ -20,15 +20,6 @@ constexpr std::size_t sampled_rows = 256;
 constexpr std::size_t sampled_rows_of_page = 8;
 constexpr std::size_t max_reserved_bytes = std::size_t{32} << 20U;
 
-constexpr std::size_t rows_ahead = 4;
-
-// The kept rows of a long list have left the processor's caches again.
-void prefetch(describe::JsonView row) {
-  if (row.shape == nullptr || row.shape->form != describe::JsonShape::Form::object) return;
-  for (const describe::JsonShape& member : row.shape->parts)
-    __builtin_prefetch(static_cast<const char*>(row.at) + member.offset);
-}
-
 // Orders keys as the state does: "prod" comes before "prod-eu", although "prod-eu.id" sorts before "prod.id".
 int compare_keys(const Page::Key& a, const Page::Key& b) {
   return a.namespace_ == b.namespace_ ? a.id.compare(b.id) : a.namespace_.compare(b.namespace_);
@@ -188,9 +179,9 @@ void Page::take(Entry entry, const describe::JsonShape* filtered, const boost::j
     }
     return;
   }
-  if (!is_in_given_order()) return keep(std::move(entry));
+  if (!is_in_given_order() && per_page_ != 0) return keep(std::move(entry));
   if (!tree.is_null()) entry.shown = describe::view_of(tree);
-  write(entry);
+  is_in_given_order() ? write(entry) : write_unsorted(entry);
 }
 
 void Page::take_built(const Place& place, std::function<boost::json::value()> make, const boost::json::value* brief) {
@@ -249,13 +240,41 @@ void Page::write(const Entry& entry) {
   }
 }
 
+void Page::write_unsorted(const Entry& entry) {
+  const auto& [key, index] = entry.place;
+  const std::size_t begin = list_.bytes() + (written_.empty() ? 0 : 1);
+  call_->budget.spend(kept_row_cost.steps, kept_row_cost.bytes);
+  write(entry);
+  written_.push_back({index, written_keys_.size(), key.namespace_.size(), key.id.size(), begin, list_.bytes()});
+  written_keys_.append(key.namespace_).append(key.id);
+}
+
+void Page::sort_text(std::string& text) {
+  const auto place_of = [keys = written_keys_.data()](const Written& row) {
+    return Place{{{keys + row.key_at, row.namespace_size}, {keys + row.key_at + row.namespace_size, row.id_size}},
+                 row.index};
+  };
+  const auto in_order = [&](const Written& a, const Written& b) {
+    if (order_ != Order::by_key && a.index != b.index) return (a.index < b.index) != reverse_;
+    return comes_before(place_of(a), place_of(b));
+  };
+  if (std::ranges::is_sorted(written_, in_order)) return;
+  const std::size_t end = written_.back().end;
+  std::string sorted;
+  sorted.reserve(text.size());
+  sorted.append(text, 0, written_.front().begin);
+  std::ranges::sort(written_, in_order);
+  for (const Written& row : written_) sorted.append(text, row.begin, row.end - row.begin).push_back(',');
+  sorted.pop_back();
+  text = std::move(sorted.append(text, end));
+}
+
 Answer Page::answer(const Call& call) {
   std::ranges::sort(kept_, [this](const Entry& a, const Entry& b) { return sorts_before(a, b); });
   const std::size_t first = std::min<std::uint64_t>(offset_, kept_.size());
   list_.expect(kept_.size() - first);
   for (std::size_t at = first; at < kept_.size(); ++at) {
     if (is_complete_ || (failed_ && comes_before(failed_->place, kept_[at].place))) break;
-    if (at + rows_ahead < kept_.size()) prefetch(kept_[at + rows_ahead].shown);
     write(kept_[at]);
   }
   for (const auto& [key, counted] : counts_) {
@@ -265,6 +284,7 @@ Answer Page::answer(const Call& call) {
   if (call.budget.is_used_up()) return over_budget(call.budget);
   if (!error_.empty() && !next_token_) return failure(400, "failed to read result page: " + error_);
   Answer out = list_.answer();
+  sort_text(out.body);
   if (next_token_) out.headers["X-Nomad-NextToken"] = std::move(*next_token_);
   if (visits_all_rows()) out.headers["X-Nomad-Total"] = std::to_string(total_);
   return out;

@@ -5,7 +5,8 @@
 //     return page->answer(call);
 //
 // A Page holds at most one row more than it returns. In ascending key order it writes each row immediately and stops
-// when full. In other orders it visits every row and keeps the rows that sort first.
+// when full. In other orders it visits every row and keeps the rows that sort first. A list without a page size keeps
+// no rows: it writes each while it is in the processor's cache, and sorts the text.
 //
 // With `sort` (search/row_order.hpp) it also counts the rows, and a page's token is the number of rows before it. With
 // `count_by` it returns the values of one field with their counts, instead of the rows.
@@ -41,6 +42,8 @@ class JsonList {
   /// Announces about so many rows in all, so that a long text need not be copied as it grows.
   void expect(std::size_t rows) { expected_rows_ = rows; }
   std::size_t size() const { return rows_; }
+  /// The length of the text so far.
+  std::size_t bytes() const { return writer_.size(); }
   Answer answer();
 
  private:
@@ -147,6 +150,13 @@ class Page {
     std::string rank{};                   // from `sort_`
   };
 
+  /// A row that is written, but perhaps not in its final place.
+  struct Written {
+    std::uint64_t index;
+    std::size_t key_at, namespace_size, id_size;  // in `written_keys_`
+    std::size_t begin, end;                       // of its text, without a comma
+  };
+
   explicit Page(const Call& call) : call_(&call), list_(call) {}
 
   bool is_visible(const model::Variable& row);
@@ -173,6 +183,8 @@ class Page {
   std::optional<std::string> rank_or_count(Entry entry, describe::JsonView row);
   void keep(Entry entry);
   void write(const Entry& entry);
+  void write_unsorted(const Entry& entry);
+  void sort_text(std::string& text);
   void read_token(std::string token);
   std::optional<std::string> read_order(const Call& call);
 
@@ -196,6 +208,8 @@ class Page {
   std::string error_;
 
   JsonList list_;
+  std::vector<Written> written_;
+  std::string written_keys_;
   std::optional<std::string> next_token_;
   bool is_complete_ = false;
 

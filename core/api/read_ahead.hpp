@@ -37,8 +37,15 @@ void read_ahead(base::FunctionRef<void(const state::State::Scan<Row>&)> scan, co
       __builtin_prefetch(&row.node_pool);
       __builtin_prefetch(&row.dispatched);
       __builtin_prefetch(&row.status);
-      if (offered > ahead.size() / 2)
-        __builtin_prefetch(ahead[(offered - ahead.size() / 2) % ahead.size()].first->datacenters.data());
+      __builtin_prefetch(&row.task_groups);
+      __builtin_prefetch(&row.periodic);
+      __builtin_prefetch(&row.parameterized_job);
+      __builtin_prefetch(&row.meta);
+      if (offered > ahead.size() / 2) {
+        const model::Job& sooner = *ahead[(offered - ahead.size() / 2) % ahead.size()].first;
+        __builtin_prefetch(sooner.datacenters.data());
+        if (!sooner.task_groups.empty()) __builtin_prefetch(&sooner.task_groups.front().count);
+      }
     }
     return goes_on;
   });

@@ -1,5 +1,6 @@
 // Reads jobs, evaluations and allocations from both the hot tables and the packed cold tables.
 #include <algorithm>
+#include <optional>
 
 #include <fmt/format.h>
 
@@ -27,6 +28,38 @@ class JobRowsKey {
  private:
   fmt::memory_buffer bytes_;
 };
+
+/// Stays some entries ahead of a scan, so that the scan can prefetch what they point to. A short scan pays nothing.
+template <class Value>
+class Scout {
+ public:
+  Scout(const PersistentMap<Value>& map, std::size_t distance) : map_(map), distance_(distance) {}
+
+  /// Call once for each entry of the scan. Returns a later entry, or null.
+  const PersistentMap<Value>::Entry* ahead_of(std::string_view key) {
+    constexpr std::size_t short_scan = 32;
+    if (++calls_ < short_scan) return nullptr;
+    if (!at_) {
+      at_ = map_.lower_bound(key);
+      for (std::size_t step = 1; step < distance_ && !at_->at_end(); ++step) ++*at_;
+    }
+    return at_->at_end() || (++*at_).at_end() ? nullptr : &**at_;
+  }
+
+ private:
+  const PersistentMap<Value>& map_;
+  std::size_t distance_;
+  std::size_t calls_ = 0;
+  std::optional<typename PersistentMap<Value>::Iterator> at_;
+};
+
+template <class Object>
+void prefetch_whole(const Object* object) {
+  constexpr std::size_t line_bytes = 64;
+  const auto* const bytes = static_cast<const char*>(static_cast<const void*>(object));
+  for (std::size_t at = 0; at < sizeof(Object); at += line_bytes) __builtin_prefetch(bytes + at);
+  __builtin_prefetch(bytes + sizeof(Object) - 1);
+}
 
 template <class T>
 void visit_by_id(std::vector<Ref<T>>& rows, const State::Visit<T>& visit) {
@@ -92,10 +125,27 @@ void State::hot_jobs(std::string_view namespace_, std::string_view id_prefix, co
 
 void State::scan_jobs(std::string_view namespace_, std::string_view id_prefix, const Scan<model::Job>& visit,
                       std::string_view from) const {
+  Scout packed(tables_.cold().jobs(), 8);
+  // Each job has a summary, which lists look up next.
+  Scout summaries(tables_.rows<JobSummaries>(), 8);
+  const auto prefetch_summary = [&](std::string_view key) {
+    const auto* const later = summaries.ahead_of(key);
+    if (later == nullptr) return;
+    __builtin_prefetch(later->key.data());
+    prefetch_whole(later->value.value.get());
+  };
   for_each_of_both(
       tables_.rows<Jobs>(), tables_.cold().jobs(), namespace_ == "*" ? "" : job_key(namespace_, id_prefix),
-      [&](const auto& hot) { return !second_of(hot.key).starts_with(id_prefix) || visit(*hot.value.value, nullptr); },
+      [&](const auto& hot) {
+        prefetch_summary(hot.key);
+        return !second_of(hot.key).starts_with(id_prefix) || visit(*hot.value.value, nullptr);
+      },
       [&](const auto& cold) {
+        prefetch_summary(cold.key);
+        if (const auto* const later = packed.ahead_of(cold.key)) {
+          __builtin_prefetch(later->key.data());
+          prefetch_whole(later->value.get());
+        }
         if (!second_of(cold.key).starts_with(id_prefix)) return true;
         if (const model::Job* const kept = cold.value->kept_job()) return visit(*kept, nullptr);
         const Ref<model::Job> job = cold.value->job();
@@ -105,10 +155,17 @@ void State::scan_jobs(std::string_view namespace_, std::string_view id_prefix, c
 }
 
 void State::scan_evals(std::string_view id_prefix, const WantsCold& wants, const Scan<model::Evaluation>& visit) const {
+  Scout packed(tables_.cold().evals(), 4);
+  Scout bytes(tables_.cold().evals(), 2);
   for_each_of_both(
       tables_.rows<Evals>(), tables_.cold().evals(), id_prefix,
       [&](const auto& hot) { return visit(*hot.value.value, nullptr); },
       [&](const auto& cold) {
+        if (const auto* const later = packed.ahead_of(cold.key)) {
+          __builtin_prefetch(later->key.data());
+          prefetch_whole(later->value.job.get());
+        }
+        if (const auto* const soon = bytes.ahead_of(cold.key)) soon->value.job->prefetch_end();
         if (!wants(cold.key, cold.value.create_index)) return true;
         const Ref<model::Evaluation> eval = cold.value.job->eval_at(cold.value.row);
         return visit(*eval, eval);

@@ -92,6 +92,13 @@ std::string_view PackedJob::bytes_of(std::size_t row) const {
   return std::string_view(bytes_).substr(begin, ends_[row] - begin);
 }
 
+void PackedJob::prefetch_end() const {
+  constexpr std::size_t line_bytes = 64;
+  __builtin_prefetch(ends_.data());
+  for (std::size_t back = 0; back <= std::min(bytes_.size(), 3 * line_bytes); back += line_bytes)
+    __builtin_prefetch(bytes_.data() + bytes_.size() - back);
+}
+
 Ref<model::Job> PackedJob::job() const {
   if (kept_job_ != nullptr) return kept_job_;
   const auto job = unpack_row<model::Job>(bytes_of(job_row_));

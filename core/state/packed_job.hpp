@@ -52,6 +52,8 @@ class PackedJob {
   std::shared_ptr<model::Allocation> alloc_at(std::size_t row) const;
   /// Returns the row of the allocation's job, or nullopt if it has none.
   std::optional<std::size_t> job_of_alloc(std::size_t row) const;
+  /// Starts to load the last rows into the processor's cache. Those are the evaluations, unless there are allocations.
+  void prefetch_end() const;
 
  private:
   std::string_view bytes_of(std::size_t row) const;

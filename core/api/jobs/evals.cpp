@@ -61,6 +61,13 @@ void for_each_eval(const Call& call, const state::State::WantsCold& wants,
   });
 }
 
+std::uint64_t listed_evals(const Call& call) {
+  std::uint64_t count = 0;
+  for (const auto& [namespace_, rows] : call.state().shortlists().evals_by_namespace())
+    count += call.is_listed(namespace_) ? static_cast<std::uint64_t>(rows) : 0;
+  return count;
+}
+
 bool selects_all_evals(const Call& call) {
   return call.query.get("job").empty() && call.query.get("status").empty() && call.query.get("prefix").empty();
 }
@@ -85,6 +92,7 @@ Outcome evaluations_list(Call& call) {
       offer_jobs_by_creation(call, call.state().shortlists().evals_by_creation(), *page, offer);
       return page->answer(call);
     }
+    if (selects_all_evals(call)) page->expect(listed_evals(call));
     const auto wants = [&](const std::string& id, std::uint64_t index) { return page->wants(id, index); };
     for_each_eval(call, wants, [&](const model::Evaluation& eval, state::Ref<model::Evaluation> owner) {
       return page->add(eval, eval.id, eval.create_index, shapes, std::move(owner));
@@ -109,8 +117,7 @@ Outcome evaluations_count(Call& call) {
     if (*filter || !selects_all_evals(call))
       for_each_eval(call, state::every_cold_row, count_one);
     else
-      for (auto it = call.state().shortlists().evals_by_namespace().begin(); !it.at_end(); ++it)
-        count += call.is_listed(it->key) ? static_cast<std::uint64_t>(it->value) : 0;
+      count = listed_evals(call);
     if (wrong) return std::move(*wrong);
     return json_answer(call, json::object{{"Count", count},
                                           {"Index", call.state().table_index(Table::evals)},

@@ -197,6 +197,7 @@ Outcome job_statuses(Call& call) {
       if (!may_read || !wanted->contains(job)) return spend_on_row(call.budget);
       return page->add(job, {job.namespace_, job.id}, job.modify_index, shapes, std::move(owner));
     };
+    page->expect(state.job_count());
     if (page->takes_newest_first() && call.query.has("per_page"))
       scan_newest_jobs(call, wanted->namespace_, *page, add);
     else
