@@ -81,9 +81,10 @@ bool ColdTables::can_hold(const JobRows& rows) {
          });
 }
 
-void ColdTables::add(const JobRows& rows) {
+void ColdTables::add(const JobRows& rows) { add(rows, std::make_shared<const PackedJob>(rows)); }
+
+void ColdTables::add(const JobRows& rows, const Ref<PackedJob>& packed) {
   const std::string key = Jobs::key(*rows.job);
-  const auto packed = std::make_shared<const PackedJob>(rows);
   jobs_.insert_or_assign(key, packed);
   std::size_t row = packed->evals().begin;
   for (const auto& eval : rows.evals) evals_.insert_or_assign(eval->id, {packed, row++, eval->create_index});

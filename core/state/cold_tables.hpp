@@ -39,6 +39,8 @@ class ColdTables {
   /// them in the hot tables.
   static bool can_hold(const JobRows& rows);
   void add(const JobRows& rows);
+  /// The same if the rows are packed already. It reads no version.
+  void add(const JobRows& rows, const Ref<PackedJob>& packed);
   /// Removes a job, which must be present, and returns its rows.
   JobRows take(std::string_view job_key);
 

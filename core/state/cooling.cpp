@@ -4,6 +4,7 @@
 #include <utility>
 #include <variant>
 
+#include "core/state/bulk_packing.hpp"
 #include "core/state/shortlists.hpp"
 #include "core/state/watch.hpp"
 
@@ -162,21 +163,33 @@ void Cooling::note(std::string_view job_key, std::uint64_t log_index, const Tabl
     dead_.insert_or_assign(sortable(log_index).append(job_key), true);
 }
 
-// Packing does not change the state hash, because the rows are still part of the state.
-std::size_t Tables::pack_job(const std::string& key) {
+JobRows Tables::rows_to_pack(const std::string& key) const {
   const auto* const row = rows<Jobs>().find(key);
   const JobUse use = job_use(key);
   if (row == nullptr || row->value->status != model::JobStatus::dead || use.allocs + use.evals > max_rows_of_a_packed)
-    return 0;
+    return {};
   JobRows all{row->value, {}, {}, {}};
   const std::string prefix = pair_key(key, "");
   for_each_prefixed(rows<JobVersions>(), prefix,
                     [&](const auto& one) { return all.versions.push_back(one.value), true; });
   for_each_prefixed(evals_by_job_, prefix, [&](const auto& eval) { return all.evals.push_back(eval), true; });
   for_each_prefixed(allocs_by_job_, prefix, [&](const auto& alloc) { return all.allocs.push_back(alloc), true; });
+  return all;
+}
+
+std::size_t Tables::pack_job(const std::string& key) {
+  JobRows all = rows_to_pack(key);
   const std::size_t looked_at = all.versions.size() + all.evals.size() + all.allocs.size();
-  if (!ColdTables::can_hold(all)) return looked_at;
+  if (all.job == nullptr || !ColdTables::can_hold(all)) return looked_at;
   cold_.add(all);
+  erase_packed(std::move(all));
+  return looked_at;
+}
+
+// Packing does not change the state hash, because the rows are still part of the state.
+void Tables::erase_packed(JobRows all) {
+  const std::string key = Jobs::key(*all.job);
+  const std::string prefix = pair_key(key, "");
   const auto sum = sum_;
   // The rows leave their tables directly, because the shortlists with ended jobs and evaluations include cold ones.
   // Only a job in a list of hot rows is taken out of all lists and put back.
@@ -196,7 +209,6 @@ std::size_t Tables::pack_job(const std::string& key) {
   for (const auto& alloc : all.allocs) erase_alloc(alloc->id);
   job_use_.erase(key);
   sum_ = sum;
-  return looked_at;
 }
 
 void Tables::unpack_job(const std::string& key) {
@@ -212,10 +224,10 @@ void Tables::unpack_job(const std::string& key) {
 }
 
 void Tables::pack_dead_jobs() {
-  std::vector<std::string> keys;
-  for (auto it = rows<Jobs>().begin(); !it.at_end(); ++it)
-    if (it->value.value->status == model::JobStatus::dead) keys.push_back(it->key);
-  for (const std::string& key : keys) pack_job(key);
+  BulkPacking packing(*this);
+  packing.pack(*this, 0, 1);
+  packing.add_cold(*this);
+  packing.erase_hot(*this);
 }
 
 void Tables::unpack_all_jobs() {

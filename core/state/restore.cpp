@@ -71,15 +71,40 @@ void Restore::index_by_node() {
   if (!std::exchange(is_indexed_by_node_, true)) state_.tables_.load_by_node(loaded_);
 }
 
+std::vector<std::function<void()>> Restore::next_steps() {
+  Tables& tables = state_.tables_;
+  switch (stage_) {
+    case Stage::index:
+      stage_ = Stage::list_dead_jobs;
+      return {[this] { index_by_id(); }, [this] { index_by_node(); }};
+    case Stage::list_dead_jobs:
+      if (has_unique_ids_ != true) break;
+      stage_ = Stage::pack;
+      return {[this] { loaded_.clear(), jobs_.clear(); }, [this, &tables] { packing_.emplace(tables); }};
+    case Stage::pack: {
+      stage_ = Stage::move_packed;
+      constexpr std::size_t parts = 4;
+      std::vector<std::function<void()>> steps;
+      for (std::size_t part = 0; part < parts; ++part)
+        steps.emplace_back([this, &tables, part] { packing_->pack(tables, part, parts); });
+      return steps;
+    }
+    case Stage::move_packed:
+      stage_ = Stage::done;
+      return {[this, &tables] { packing_->add_cold(tables); }, [this, &tables] { packing_->erase_hot(tables); }};
+    case Stage::done:
+      break;
+  }
+  return {};
+}
+
 std::expected<State, std::string> Restore::finish() && {
   if (!headed_) return std::unexpected("the snapshot is empty");
   if (awaited_ > 0) return std::unexpected("the snapshot is truncated inside a staged restore part");
-  index_by_id();
-  index_by_node();
+  for (auto steps = next_steps(); !steps.empty(); steps = next_steps())
+    for (const auto& step : steps) step();
   if (has_unique_ids_ != true) return std::unexpected("the snapshot contains an allocation twice");
-  loaded_.clear();
-  jobs_.clear();
-  state_.tables_.pack_dead_jobs();
+  packing_.reset();
   return std::move(state_);
 }
 

@@ -3,11 +3,13 @@
 
 #include <deque>
 #include <expected>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "core/state/bulk_packing.hpp"
 #include "core/state/state.hpp"
 
 namespace core::state {
@@ -27,7 +29,10 @@ class Restore {
   std::expected<void, std::string> add_owned(const Record& record);
   /// Dead jobs are not packed in these.
   std::expected<Tables, std::string> tables_so_far() const;
-  /// The two long steps of finish(). A caller may take them before it, after the last record, on two threads.
+  /// Lets a caller spread the work of finish() over threads. After the last record, run all the returned steps, in any
+  /// order or at the same time, and ask again until there are none. Do not move or copy the object in between.
+  std::vector<std::function<void()>> next_steps();
+  /// The first two of those steps.
   void index_by_id();
   void index_by_node();
   /// The index of the state that was saved; 0 before the head.
@@ -62,6 +67,9 @@ class Restore {
   std::deque<Tables::Loaded> loaded_;
   std::optional<bool> has_unique_ids_;  // empty until index_by_id()
   bool is_indexed_by_node_ = false;
+  enum class Stage { index, list_dead_jobs, pack, move_packed, done };
+  Stage stage_ = Stage::index;
+  std::optional<BulkPacking> packing_;
 };
 
 /// The record as an operator's restore puts it into the tables at `index`: clients look at each allocation anew, and

@@ -169,6 +169,11 @@ class Tables {
   const ColdTables& cold() const { return cold_; }
   /// Moves a job to cold(), if it is dead and can be held there. Returns how many rows it has looked at.
   std::size_t pack_job(const std::string& job_key);
+  /// The steps of pack_job(), for BulkPacking. The first returns no job unless it is dead and small enough. The other
+  /// two may run at the same time.
+  JobRows rows_to_pack(const std::string& job_key) const;
+  void add_cold(const JobRows& rows, const Ref<PackedJob>& packed) { cold_.add(rows, packed); }
+  void erase_packed(JobRows rows);
   void unpack_job(const std::string& job_key);
   void pack_dead_jobs();
   void unpack_all_jobs();

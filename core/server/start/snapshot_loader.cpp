@@ -79,14 +79,15 @@ std::shared_ptr<world::Work> SnapshotLoader::choose() {
     }
     if (running_ > 0) return nullptr;
     const bool is_whole = building_->is_valid && uncut_.empty() && next_chunk_ == snapshot_->chunks.size();
-    phase_ = is_whole ? Phase::by_node : Phase::done;
-    return is_whole ? work_of([building = building_] { building->restore.index_by_id(); }) : nullptr;
+    phase_ = is_whole ? Phase::finish : Phase::done;
   }
-  if (phase_ == Phase::by_node) {
-    phase_ = Phase::finish;
-    return work_of([building = building_] { building->restore.index_by_node(); });
+  if (phase_ == Phase::done || (steps_.empty() && running_ > 0)) return nullptr;
+  if (steps_.empty()) steps_ = building_->restore.next_steps();
+  if (!steps_.empty()) {
+    auto work = work_of([building = building_, step = std::move(steps_.back())] { step(); });
+    steps_.pop_back();
+    return work;
   }
-  if (phase_ == Phase::done || running_ > 0) return nullptr;
   phase_ = Phase::done;
   return work_of([building = building_, last = snapshot_->meta.index.value] {
     if (auto state = std::move(building->restore).finish(); state && state->log_index() <= last)

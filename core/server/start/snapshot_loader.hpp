@@ -6,9 +6,11 @@
 
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 #include "core/raft/snapshot.hpp"
 #include "core/state/state.hpp"
 #include "core/world/process.hpp"
@@ -33,7 +35,7 @@ class SnapshotLoader {
  private:
   struct Segment;
   struct Building;
-  enum class Phase { records, by_node, finish, done };
+  enum class Phase { records, finish, done };
 
   std::string cut_segment();
   std::shared_ptr<world::Work> choose();
@@ -46,6 +48,7 @@ class SnapshotLoader {
   std::deque<std::shared_ptr<Segment>> segments_;  // whose records are not being added yet
   std::shared_ptr<Building> building_;             // belongs to the works while any runs
   const world::Work* adding_ = nullptr;
+  std::vector<std::function<void()>> steps_;  // of Restore::next_steps(), not yet begun
   Phase phase_ = Phase::records;
   std::size_t running_ = 0;
   std::uint64_t plain_bytes_ = 0;

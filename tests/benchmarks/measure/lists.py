@@ -31,6 +31,7 @@ POLICIES = 200
 READ_SECONDS = 0.5
 MIN_ROUNDS = 3
 MAX_ROUNDS = 101
+RESTARTS = 3  # the median counts, because Nomad waits for a random election timeout
 
 REGISTERING = Figure(f"registering {JOBS:,} jobs over {CONNECTIONS} connections, until all evaluations are done", "s")
 MEMORY = Figure("resident memory with these jobs", "MiB")
@@ -149,10 +150,12 @@ def measure_one(program: str, folder: str) -> Figures:
         time.sleep(5)
         out[MEMORY_AFTER] = dev_agent.memory(pid)[0]
         out[SNAPSHOT] = connection.milliseconds("GET", "/v1/operator/snapshot")
-        agent.kill()
-        out[AFTER_KILL] = restart(agent)
-        agent.stop()
-        out[AFTER_STOP] = restart(agent)
+        for figure, end in ((AFTER_KILL, agent.kill), (AFTER_STOP, agent.stop)):
+            times = []
+            for _ in range(RESTARTS):
+                end()
+                times.append(restart(agent))
+            out[figure] = statistics.median(times)
         return out
 
 

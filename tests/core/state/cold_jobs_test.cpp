@@ -216,6 +216,24 @@ TEST(ColdJobs, ARestoredStateHasThemColdAndAVerificationKeepsNoRows) {
   }
 }
 
+TEST(ColdJobs, TheStepsOfARestoreMayRunBackwardsOrOnThreads) {
+  Store store = dead_jobs();
+  store.running_job("web", {"running"});
+  for (const bool has_threads : {false, true}) {
+    Restore restore;
+    store.state.dump([&](const Record& record) { return restore.add(record).has_value(); });
+    for (auto steps = restore.next_steps(); !steps.empty(); steps = restore.next_steps()) {
+      std::vector<std::jthread> threads;
+      for (; !steps.empty(); steps.pop_back())
+        has_threads ? static_cast<void>(threads.emplace_back(steps.back())) : steps.back()();
+    }
+    const State restored = *std::move(restore).finish();
+    EXPECT_EQ(hot_job_count(restored), 1U);
+    EXPECT_EQ(restored.recomputed_hash(), store.state.hash());
+    EXPECT_EQ(all_that_is_read(restored), all_that_is_read(store.state));
+  }
+}
+
 TEST(ColdJobs, ARowStaysWhereItIsForAllThreadsUntilTheStateChanges) {
   Store store{dead_jobs().state.with_dead_jobs_cold(true)};
   const model::Allocation* theirs = nullptr;
