@@ -88,6 +88,11 @@ bool namespace_admits(Attempt& attempt, const json::value& job) {
                        std::ranges::count(items_at(in, "Capabilities.DisabledTaskDrivers"), driver) == 0);
 }
 
+bool policy_admits(const json::value& job, std::uint64_t count) {
+  const json::value& policy = at(job, "TaskGroups.0.Scaling");
+  return policy.is_null() || (count >= number_at(policy, "Min") && count <= number_at(policy, "Max"));
+}
+
 bool has_enforced_index(Attempt& attempt) {
   return Attempt::is_current(at(attempt.stored(), "JobModifyIndex"), number_at(attempt.call.body, "JobModifyIndex"),
                              !attempt.call.exchange.response.contains("Enforcing"));
@@ -142,7 +147,9 @@ Expected revert_job(Attempt& attempt) {
   const json::value& prior = at(attempt.call.body, "EnforcePriorVersion");
   if (!prior.is_null() && prior != at(edit.versions[0], "Version")) return {500};
   if (!may_mount(attempt, *wanted)) return {403};
-  if (!namespace_admits(attempt, *wanted)) return {500};
+  // A registration that preserves counts can store one outside the policy, as in Nomad.
+  if (!namespace_admits(attempt, *wanted) || !policy_admits(*wanted, number_at(*wanted, "TaskGroups.0.Count")))
+    return {500};
   edit.add_version(*wanted);
   return edit.store_registration();
 }
@@ -194,8 +201,7 @@ Expected scale_job(Attempt& attempt) {
   if (edit.events.size() > max_events) edit.events.pop_back();
   if (at(body, "Count").is_null()) return edit.store_registration();
   const std::uint64_t count = number_at(body, "Count");
-  const json::value& policy = at(job, "TaskGroups.0.Scaling");
-  if (!policy.is_null() && (count < number_at(policy, "Min") || count > number_at(policy, "Max"))) return {400};
+  if (!policy_admits(job, count)) return {400};
   if (number_at(body, "JobModifyIndex") != 0 && !has_enforced_index(attempt)) return {400};
   group_count(job) = count;
   edit.add_version(std::move(job));

@@ -32,18 +32,21 @@ bool may_stay_unreplaced(const State& state, const model::Allocation& alloc) {
          (deployment != nullptr && deployment->status == model::DeploymentStatus::failed && health_of(alloc) != true);
 }
 
-// A held deployment replaces an allocation with its own version, which may have no node although another version has.
+// A held deployment replaces an allocation with its own version, or with the current one if that needs no restart. This
+// version may have no node although another has.
 bool has_version_without_node(const State& state, const Group& group, const model::Allocation& alloc) {
-  const auto has_node = [&](const model::Allocation& one) {
-    return has_ready_node(state,
-                          [&](const model::Node& node) { return may_run_on(*one.job, spec_of(one), node) != false; });
+  const auto has_node = [&](const model::Job& version) {
+    const model::TaskGroup& spec = *version.find_group(group.spec->name);
+    return has_ready_node(state, [&](const model::Node& node) { return may_run_on(version, spec, node) != false; });
   };
   const auto deployment = state.latest_deployment(group.job->namespace_, group.job->id);
   if (deployment == nullptr || deployment->status == model::DeploymentStatus::successful ||
       (deployment->status == model::DeploymentStatus::running && !awaits_promotion(*deployment, group.spec->name)))
     return false;
-  return !has_node(alloc) &&
-         std::ranges::any_of(group.allocs, [&](const Alloc& one) { return is_live(*one) && has_node(*one); });
+  const bool may_get_current = !awaits_promotion(*deployment, group.spec->name) &&
+                               update_between(*alloc.job, *group.job, group.spec->name) != Update::destructive;
+  return (!has_node(*alloc.job) || (may_get_current && !has_node(*group.job))) &&
+         std::ranges::any_of(group.allocs, [&](const Alloc& one) { return is_live(*one) && has_node(*one->job); });
 }
 
 // Whether the index may be new, and the deployment does not fill it yet.

@@ -63,7 +63,10 @@ int MachineConditions::look_at_machines() {
     const bool has_restarted = machine.runs && !is_same_life;
     machine.runs = world_.is_up(node) && !world_.is_paused(node) && !cluster_.has_left(node) && !has_restarted;
     if (!cluster_.is_server(node)) continue;
-    if (!cluster_.has_left(node)) servers_.push_back(node);
+    if (cluster_.has_left(node))
+      machine.is_former = true;
+    else
+      servers_.push_back(node);
     const bool is_able = machine.runs && has_sound_disk;
     if (std::exchange(machine.is_able, is_able) == is_able) continue;
     machine.changed_at = looked_;
@@ -106,13 +109,20 @@ void MachineConditions::look_at_stop(NodeId node, bool is_alone) {
 }
 
 void MachineConditions::look_at_servers(bool have_changed) {
+  auto leader = cluster_.established_leader();
+  const auto votes = [&](NodeId server) {
+    return leader && cluster_.server(server) != nullptr &&
+           cluster_.server(*leader)->raft()->configuration().is_voter(cluster_.server(server)->id());
+  };
+  for (const NodeId server : servers_)
+    if (machines_[server].is_former && votes(server)) machines_[server].is_former = false;
+  const auto is_member = [&](NodeId server) { return !machines_[server].is_former; };
   const auto meets_most = [&](NodeId server) {
-    const auto met =
-        std::ranges::count_if(servers_, [&](NodeId other) { return machines_[other].is_able && meet(server, other); });
-    return machines_[server].is_able && 2 * met > std::ssize(servers_);
+    const auto met = std::ranges::count_if(
+        servers_, [&](NodeId other) { return is_member(other) && machines_[other].is_able && meet(server, other); });
+    return machines_[server].is_able && 2 * met > std::ranges::count_if(servers_, is_member);
   };
   has_quorum_ = std::ranges::any_of(servers_, meets_most);
-  auto leader = cluster_.established_leader();
   if (leader && !meets_most(*leader)) leader.reset();
   // The election that follows a fault belongs to that fault.
   const bool is_new_leader = std::exchange(leader_, leader) != leader && leader;

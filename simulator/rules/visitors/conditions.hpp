@@ -1,5 +1,6 @@
 // Follows the condition of the machines of the first region from outside, and turns it into the times that the manual
-// gives the cluster (docs/operating/outages.md). Of the agents it reads only their settings, and which server leads.
+// gives the cluster (docs/operating/outages.md). Of the agents it reads only their settings, which server leads, and
+// when a server that had left votes again.
 #pragma once
 
 #include <cstdint>
@@ -51,8 +52,9 @@ class MachineConditions {
   };
   struct Machine {
     std::uint64_t life = 0;
-    bool runs = false;     // its agent
-    bool is_able = false;  // to do a server's work
+    bool runs = false;       // its agent
+    bool is_able = false;    // to do a server's work
+    bool is_former = false;  // it has left the servers, and no leader has made it a voter again
     bool is_heard = false;
     std::optional<Stop> stop{};  // of its agent's latest process
     bool has_shut_down = false;
