@@ -32,6 +32,14 @@ Absence::Reason reason_of(const Claim& claim, const Rollout& rollout) {
   return claim.replace_at || is_on_trial ? delayed : failed;
 }
 
+model::Evaluation placeholder_eval(const model::Job& job) {
+  model::Evaluation eval;
+  eval.id = "none";  // not the follow-up of any allocation
+  eval.namespace_ = job.namespace_;
+  eval.job_id = job.id;
+  return eval;
+}
+
 // Of the group's allocations, only `kept` take room. A new one would get `version`.
 Room room_with(const state::State& state, const model::Job& job, const model::Job& version,
                const model::TaskGroup& wanted, const AllocList& kept) {
@@ -43,11 +51,15 @@ Room room_with(const state::State& state, const model::Job& job, const model::Jo
   std::set<std::string_view> staying;
   for (const model::Allocation* const alloc : kept) staying.insert(alloc->id);
   std::map<SlotIndex, AllocList> own;
+  const Rollout rollout(state, &job, placeholder_eval(job), true);
   for (const auto& [name, allocs] : scheduler::allocs_by_group(state, job)) {
     const model::TaskGroup* const group = job.find_group(name);
+    // A lower count waits for the promotion.
+    const bool keeps_all = group != nullptr && !job.is_per_node() && rollout.part_of(*group).canarying();
     for (const model::Allocation* const alloc : allocs) {
       if (alloc->terminal()) continue;
-      if (name == wanted.name ? staying.contains(alloc->id) : group != nullptr && alloc->index() < group->count)
+      if (name == wanted.name ? staying.contains(alloc->id)
+                              : keeps_all || (group != nullptr && alloc->index() < group->count))
         own[cluster.find(alloc->node_id)].push_back(alloc);
       else
         selector.stop(*alloc);
@@ -71,10 +83,7 @@ Absences::Absences(const state::State& state, const model::Job& job, const model
 
 void Absences::find_in_service_job(const AllocList& present, const AllocList& absent) {
   using enum Absence::Reason;
-  model::Evaluation eval;
-  eval.id = "none";  // not the follow-up of any allocation
-  eval.namespace_ = job_.namespace_;
-  eval.job_id = job_.id;
+  const model::Evaluation eval = placeholder_eval(job_);
   const Rollout rollout(state_, &job_, eval, true);
   const bool is_held = rollout.governs(group_) && !rollout.goes_on(rollout.part_of(group_));
   if (is_held) version_ = &earlier_version(job_, present);

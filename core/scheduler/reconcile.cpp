@@ -151,8 +151,10 @@ class GroupPass {
         ++put_off;
     }
     empty_ = instances.empty_indexes(count_);
+    Repair::Version filling;  // an earlier version that an empty instance gets
     for (const std::int32_t index : empty_) {
       const auto version = versions.of_empty(index);
+      if (version && *version != nullptr) filling = *version;
       if (version) repair_.fill(index, *version, false);
       if (!version || *version != nullptr) ++put_off;
     }
@@ -160,7 +162,7 @@ class GroupPass {
       if ((!part_.canarying() && holder.standing != Standing::running) ||
           !repair_.mend(index, holder, versions.of_replacement(index, holder), false))
         ++out_.updates[group_.name].ignore;
-    if (part_.canarying()) refill_beyond_count(instances);
+    if (part_.canarying()) refill_beyond_count(instances, filling);
     return put_off;
   }
 
@@ -169,7 +171,7 @@ class GroupPass {
   }
 
   /// Until the promotion, the old version also gets back the instances above the new count that it has lost since.
-  void refill_beyond_count(const Instances& instances) {
+  void refill_beyond_count(const Instances& instances, const Repair::Version& filling) {
     for (const Claim& claim : vacated_) {
       const Allocation& alloc = *claim.alloc;
       if (alloc.job == nullptr || alloc.modify_index < job_.job_modify_index || has_holder(instances, claim.index))
@@ -177,11 +179,11 @@ class GroupPass {
       const model::TaskGroup* const old = alloc.job->find_group(group_.name);
       const auto total = std::ssize(instances.holders()) + std::ssize(beyond_count_) + std::ssize(empty_);
       if (old == nullptr || total >= old->count.value_or(1) || std::ranges::count(empty_, claim.index) > 0) continue;
-      const auto has_its_version = [&](const auto& holder) {
-        const auto& version = holder.second.alloc->job;
+      const auto is_its_version = [&](const Repair::Version& version) {
         return version != nullptr && version->job_modify_index == alloc.job->job_modify_index;
       };
-      if (std::ranges::none_of(instances.holders(), has_its_version)) continue;
+      const auto has_its_version = [&](const auto& holder) { return is_its_version(holder.second.alloc->job); };
+      if (!is_its_version(filling) && std::ranges::none_of(instances.holders(), has_its_version)) continue;
       empty_.push_back(claim.index);
       repair_.fill(claim.index, alloc.job, false);
     }
