@@ -213,18 +213,15 @@ class Collector {
   void look_at(const model::Deployment& deployment) {
     const WallTime until = before(now_, config_.deployments);
     if (deployment.active() || deployment.modify_time > until.unix_ns) return;
-    // Keep a failed deployment of the job's current version. Without it, the scheduler would roll out that version
-    // again.
+    // Keep the verdict on the job's current version. Without it, the scheduler could roll out that version again.
     const auto job = state_.job(deployment.namespace_, deployment.job_id);
-    const bool is_current =
-        job != nullptr && job->version == deployment.job_version && job->create_index == deployment.job_create_index;
-    if (is_current && deployment.status == model::DeploymentStatus::failed) return;
-    // So it would after a success, if an older allocation is left, as on a disconnected node.
-    const bool covers_older = is_current && deployment.status == model::DeploymentStatus::successful;
+    if (job != nullptr && job->version == deployment.job_version && job->create_index == deployment.job_create_index &&
+        (deployment.status == model::DeploymentStatus::failed ||
+         (deployment.status == model::DeploymentStatus::successful && job->status != model::JobStatus::dead)))
+      return;
     bool used = false;
     state_.allocs_of_job(deployment.namespace_, deployment.job_id, [&](const state::Ref<model::Allocation>& alloc) {
-      used = !alloc->terminal() &&
-             (alloc->deployment_id == deployment.id || (covers_older && scheduler::is_older(*alloc, *job)));
+      used = alloc->deployment_id == deployment.id && !alloc->terminal();
       return !used;
     });
     if (!used) out_.deployment_ids.push_back(deployment.id);
