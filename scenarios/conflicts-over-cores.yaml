@@ -6,10 +6,10 @@ hosts: {compute: 200ms}
 tasks:
   core*: {runs: 1h}
 timeline:
-  - {at: 20s, run: jobs/one-core.nomad, id: core-a}
-  - {at: 20s, run: jobs/one-core.nomad, id: core-b}
-  - {at: 20s, run: jobs/one-core.nomad, id: core-c}
-until: 40s
+  - {at: 50s, run: jobs/one-core.nomad, id: core-a}
+  - {at: 50s, run: jobs/one-core.nomad, id: core-b}
+  - {at: 50s, run: jobs/one-core.nomad, id: core-c}
+until: 70s
 expect:
-  - {always: job core-a running = 1 and job core-b running = 1 and job core-c running = 1, from: 30s}
+  - {always: job core-a running = 1 and job core-b running = 1 and job core-c running = 1, from: 60s}
 require: [a plan was rejected for a node]
