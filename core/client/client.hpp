@@ -169,6 +169,9 @@ struct Config {
   /// The node belongs to a member of a managed cluster, so a copy of it must not register under new IDs.
   bool is_member = false;
   PrivateServices private_services{};
+  /// The client does not register again when the servers have another version of its node. A rehearsal sets this,
+  /// because it restores the record of a real machine.
+  bool accepts_restored_node = false;
 };
 BOOST_DESCRIBE_STRUCT(Config, (),
                       (region, datacenter, node_name, node_class, node_pool, http_address, tls_enabled, api_tls,

@@ -64,7 +64,7 @@ void Registration::on(Turn& turn, const ServiceProbed&) { on(turn, DriverDetecte
 void Registration::on(Turn& turn, const HeartbeatAnswered& answered) {
   // Servers drop a node's devices while one of them is too old to store devices.
   const bool lacks_devices = answered.wants_devices && !node_.get().node_resources.devices.empty();
-  const bool differs = answered.node_hash != 0 && answered.node_hash != node_hash_;
+  const bool differs = !config_.accepts_restored_node && answered.node_hash != 0 && answered.node_hash != node_hash_;
   if ((lacks_devices || differs) && !call_.is_open()) on(turn, NodeChanged{});
 }
 
@@ -118,7 +118,7 @@ void Registration::answered(Turn& turn, const wire::rpc::NodeHeard& heard) {
   turn.log(world::LogLevel::info, "node registration complete");
   state_ = State::registered;
   has_ever_registered_ = true;
-  node_hash_ = heard.node_hash;
+  node_hash_ = config_.accepts_restored_node ? 0 : heard.node_hash;
   if (is_outdated_) register_at_ = turn.now.instant;
   node_.set_ready();
   turn.tell(Registered{std::max(heard.heartbeat_ttl, Duration{}), heard.index});

@@ -128,6 +128,9 @@ Rehearsal::Rehearsal(const Replica& replica, const Plot& plot, std::uint64_t see
       watch_(cluster_, scenario_, faults_),
       scripts_(cluster_, scenario_, choices_),
       task_script_(cluster_, replica) {
+  cluster_.adjust_config = [](NodeId, core::agent::Config& config) {
+    if (config.client) config.client->accepts_restored_node = true;
+  };
   if (with_page) {
     cluster_events_.emplace(cluster_);
     world_.watch(&narrator_.emplace(cluster_, page_story_));

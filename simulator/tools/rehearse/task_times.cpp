@@ -16,6 +16,28 @@ std::optional<Duration> time_between(const model::TaskState& task, std::string_v
   return Duration{to->time - from->time};
 }
 
+int place_in_lifecycle(const model::Task& task) {
+  if (!task.lifecycle) return 1;
+  return task.lifecycle->hook == "prestart" ? 0 : task.lifecycle->hook == "poststart" ? 2 : 3;
+}
+
+// Leaves out the wait for the tasks before it in the lifecycle, because the copy runs those too.
+std::optional<Duration> time_to_start(const model::Allocation& alloc, const model::TaskGroup& group,
+                                      const model::Task& spec, const model::TaskState& task) {
+  auto out = time_between(task, "Task Setup", "Started");
+  if (!out) return out;
+  const std::int64_t started =
+      std::ranges::find(task.events, "Task Setup", &model::TaskEvent::type)->time + out->count();
+  for (const auto& [name, other] : alloc.task_states) {
+    const model::Task* const earlier = group.find_task(name);
+    if (earlier == nullptr || place_in_lifecycle(*earlier) >= place_in_lifecycle(spec)) continue;
+    for (const model::TaskEvent& event : other.events)
+      if ((event.type == "Started" || event.type == "Terminated") && event.time <= started)
+        out = std::min(*out, Duration{started - event.time});
+  }
+  return out;
+}
+
 // Estimates how long the allocation's checks took to pass after its tasks started. It subtracts `min_healthy_time` from
 // the time that the allocation took to become healthy. Returns nullopt if that time is not recorded.
 std::optional<Duration> time_to_pass_checks(const model::Allocation& alloc, const model::TaskGroup& group) {
@@ -55,7 +77,7 @@ TaskTimes::TaskTimes(const std::vector<model::Allocation>& allocs) {
     for (const auto& [name, task] : alloc.task_states) {
       const model::Task* const spec = group->find_task(name);
       if (spec == nullptr) continue;
-      const auto start = time_between(task, "Task Setup", "Started");
+      const auto start = time_to_start(alloc, *group, *spec, task);
       const auto stop = time_between(task, "Killing", "Terminated");
       const bool finished = task.state == model::TaskRunState::dead && !task.failed && task.started_at.is_set() &&
                             task.finished_at >= task.started_at &&
