@@ -126,7 +126,16 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"update-behind-failed-instances",
               "deployment of gen-1, version 2: Deployment is running; a: 3 of 7 healthy"},
         Found{"update-behind-failed-instance-without-room",
-              "deployment of gen-2, version 1: Deployment is running; a: 1 of 6 healthy"}}) {
+              "deployment of gen-2, version 1: Deployment is running; a: 1 of 6 healthy"},
+        Found{"reverted-to-preserved-count", "must not be greater than maximum count"},
+        Found{"back-without-a-vote", "client-2 is back"},
+        Found{"failed-constraint-during-drain",
+              "gen-3.b[4] (b97d902b) on client-3, version 0: run, running, healthy, migrating"},
+        Found{"failed-constraint-on-drained-node", "version 1: run, running, healthy, migrating"},
+        Found{"room-held-until-promotion", "client-1 is asked to leave"},
+        Found{"group-collected-while-unplaced", "removed: gen-3.a[0] (9e02ca8c)"},
+        Found{"refilled-from-nothing", "gen-1.a[1] (32e78932) on client-3, version 0: run, running"},
+        Found{"sysbatch-on-late-node", "10.778s  the client has registered"}}) {
     const auto input = commands::read_replay_input(tests::source_dir() + "/tests/simulator/found/" + name + ".replay");
     ASSERT_TRUE(input.has_value()) << input.error();
     char* told = nullptr;
