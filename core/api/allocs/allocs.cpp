@@ -46,6 +46,7 @@ Outcome allocations_list(Call& call) {
       offer_jobs_by_creation(call, call.state().shortlists().allocs_by_creation(), *page, offer);
       return page->answer(call);
     }
+    if (wanted.empty()) page->expect(call.state().alloc_count());
     const auto wants = [&](const std::string& id, std::uint64_t index) { return page->wants(id, index); };
     const auto scan = [&](const auto& offer) { call.state().scan_allocs(wanted, wants, offer); };
     read_ahead<model::Allocation>(scan, [&](const model::Allocation& alloc, state::Ref<model::Allocation> owner) {
