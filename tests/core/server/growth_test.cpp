@@ -175,7 +175,7 @@ TEST_F(LeaderGrowth, AWriteCostsTheSameBesideMoreJobsDrainsAndDeployments) {
 
 TEST(LargeCollection, ProposesWhatItsComputationFinds) {
   DutyBench<server::Collection> bench;
-  bench.world = world_with(100);
+  bench.world = world_with(100, model::DeploymentStatus::cancelled);
   bench.begin();
   bench.wait({});
   bench.wait(2h);
