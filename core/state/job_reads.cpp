@@ -56,7 +56,7 @@ class Scout {
 template <class Object>
 void prefetch_whole(const Object* object) {
   constexpr std::size_t line_bytes = 64;
-  const auto* const bytes = static_cast<const char*>(static_cast<const void*>(object));
+  const auto* const bytes = reinterpret_cast<const char*>(object);
   for (std::size_t at = 0; at < sizeof(Object); at += line_bytes) __builtin_prefetch(bytes + at);
   __builtin_prefetch(bytes + sizeof(Object) - 1);
 }
