@@ -62,7 +62,9 @@ def image(release):
         # Debian's redis-server is a link to the first, in a package that would also start it.
         programs = ["/usr/bin/redis-check-rdb", "/usr/bin/redis-cli"]
         for path in sorted({*programs, *re.findall(r"(/\S+) \(0x", subprocess.check_output(["ldd", *programs], text=True))}):
-            archive.add(path, path[1:].replace("check-rdb", "server"))
+            # The image has no ld.so.cache, which finds a newer compiler's libraries on this machine.
+            inside = path if path.startswith(("/lib", "/usr/bin/")) else f"/usr/lib/{os.path.basename(path)}"
+            archive.add(path, inside[1:].replace("check-rdb", "server"))
         for name, text in {"app/index.html": f"release {release}\n",
                            **{k: f"#!/bin/sh\n{v}\n" for k, v in PROGRAMS.items()}}.items():
             entry = tarfile.TarInfo(name)
