@@ -16,8 +16,8 @@ constexpr std::string_view packaged_guards =
 Done install_guards(Call& call, const config::AgentConfig& config, const std::string& config_dir) {
   const std::string path = config_dir + "/guards.hcl";
   // The package has written the file if it was safe to. If it is missing, the operator has deleted it.
-  const bool has_package =
-      config_dir == "/etc/nomad.d" && read_file({}, "/var/lib/dpkg/info/nomad.postinst").value_or("").contains(path);
+  // Only our package installs this unit.
+  const bool has_package = config_dir == "/etc/nomad.d" && file_exists({}, "/lib/systemd/system/nomad-client.service");
   if (has_package || file_exists({}, path)) return {};
   const bool overrides = std::ranges::any_of(config.client.options, [](const auto& option) {
     return packaged_guards.contains(fmt::format("\"{}\" =", option.first));
