@@ -194,8 +194,9 @@ class FaultsTest(hosts.HostsTest):
         if had_earlier_release or any(fault.kind.ends_tasks_after < NEVER for fault in together):
             # A machine with a fault cannot follow the lists. Nor can any other while two faults may cost the quorum.
             behind = cluster.machines if len(together) > 1 or first.who == "servers" else victims
-            self.visits.excuse(behind, times, first.began, counted_from=recovered)
-            self.visits.excuse(cluster.others(behind), times, first.began, counted_from=first.in_force)
+            spared = "balancer" if first.kind.fault is faults.upgrade else ""
+            self.visits.excuse(behind, times, first.began, counted_from=recovered, except_way=spared)
+            self.visits.excuse(cluster.others(behind), times, first.began, counted_from=first.in_force, except_way=spared)
         if first.kind.fault is not faults.upgrade:  # an earlier release has other logs
             logs.judge(first.kind.fault.__name__, victims, has_lasted=first.seconds >= LONG[0])
         print(f"         recovered after {time.time() - first.healed:.1f} s", flush=True)

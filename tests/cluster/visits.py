@@ -25,9 +25,11 @@ class Excuse:
     service: str
     first: float
     last: float
+    except_way: str = ""
 
     def covers(self, visitor, visit):
-        return (visitor.machine, visitor.service) == (self.machine, self.service) and self.first <= visit.at <= self.last
+        return ((visitor.machine, visitor.service) == (self.machine, self.service) and visitor.way != self.except_way
+                and self.first <= visit.at <= self.last)
 
 
 class Visits:
@@ -88,9 +90,10 @@ class Visits:
                  for _, _, service in self.all()}
         return {service: AFTER_BLACKOUT[seconds] for service, seconds in times.items()} if in_blackout else times
 
-    def excuse(self, machines, times, began, counted_from):
+    def excuse(self, machines, times, began, counted_from, except_way=""):
         """Call it when all are served again, which also ends the excuse. A request can be under way when a fault begins."""
-        self.excuses += [Excuse(machine.name, service, began - TIMEOUT, min(time.time(), counted_from + seconds + SLOW_MACHINE))
+        self.excuses += [Excuse(machine.name, service, began - TIMEOUT, min(time.time(), counted_from + seconds + SLOW_MACHINE),
+                                except_way)
                          for machine in machines for service, seconds in times.items()]
 
     def judge(self):
