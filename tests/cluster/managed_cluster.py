@@ -28,9 +28,6 @@ class ManagedCluster(SecureCluster):
                 role = ["-server"] if machine.is_server else []
                 token = eventually(lambda: self.type(first, "token", "create", *role), "there is a join token")
                 self.type(machine, "join", "-config-dir", folder, *role, stdin=token)
-            # Faults change the machine's address.
-            lines = "".join(f' {port} = "{{{{ GetPrivateIP }}}}"\n' for port in ("http", "rpc", "serf"))
-            (folder / "zzz.hcl").write_text(f"advertise {{\n{lines}}}\n")
             machine.start()
         connection = json.loads(next(pathlib.Path(first.folder, ".config").glob("**/connection.json")).read_text())
         self.tls.load_verify_locations(cadata=connection["CACert"])
