@@ -2,8 +2,10 @@
 
 #include <fmt/format.h>
 
+#include "core/scheduler/claims.hpp"
 #include "core/scheduler/follow_ups.hpp"
 #include "core/scheduler/pass.hpp"
+#include "core/scheduler/reconcile.hpp"
 #include "core/state/arrivals.hpp"
 #include "core/state/gates.hpp"
 #include "core/state/holds.hpp"
@@ -13,6 +15,20 @@ namespace {
 
 constexpr std::string_view waits_for_capacity = "created to place remaining allocations";
 constexpr std::string_view waits_for_conflicts = "created due to placement conflicts";
+
+// A job that waits for a node replaces nothing, but its instances on dead machines must leave the service catalog. They
+// may return, as when no replacement fits.
+void note_dead_machines(const state::State& snapshot, const state::Ref<model::Job>& job, model::Plan& plan) {
+  snapshot.allocs_of_job(job->namespace_, job->id, [&](const state::Ref<model::Allocation>& alloc) {
+    if (alloc->terminal() || !is_node_gone(snapshot, *alloc)) return true;
+    plan.job = job;
+    if (snapshot.node(alloc->node_id) == nullptr)
+      plan.stops.push_back({alloc->id, alloc->node_id, std::string(lost_with_node), model::ClientStatus::lost, ""});
+    else if (alloc->client_status != model::ClientStatus::unknown)
+      plan.placements.emplace_back(*alloc).client_status = model::ClientStatus::unknown;
+    return true;
+  });
+}
 
 }  // namespace
 
@@ -71,6 +87,7 @@ Scheduled plan(const state::State& snapshot, const model::Evaluation& eval, Rng 
   // The node's arrival or removal creates the next evaluation. A dry run shows what will happen then.
   if (const auto awaited = eval.annotate_plan ? nullptr : state::awaited_alloc_of(snapshot, *job)) {
     out.eval.status_description = fmt::format("waiting for node \"{}\" to move to this cluster", awaited->node_name);
+    note_dead_machines(snapshot, job, out.plan);
     return out;
   }
   nodes.update(snapshot);
