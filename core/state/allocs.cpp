@@ -208,11 +208,13 @@ void Apply::note_reachability(const std::string& node_id, const model::Node* aft
     return std::tuple(model::is_reachable(node), presence == model::Presence::unresponsive,
                       presence == model::Presence::shut_down);
   };
-  if (reach(before) == reach(after)) return;
+  const bool comes_or_goes = before == nullptr || after == nullptr;  // with it, the datacenter of its instances
+  if (!comes_or_goes && reach(before) == reach(after)) return;
   for_each_prefixed(tables_.allocs_by_node(), pair_key(node_id, ""), [&](const Ref<model::Allocation>& alloc) {
     for (const model::ServiceInstance& service : alloc->services) {
       touch(watch::serving(alloc->namespace_, service.name));
-      if (model::is_only_serving(*alloc, service)) touch(watch::service(alloc->namespace_, service.name));
+      if (model::is_only_serving(*alloc, service) || (comes_or_goes && alloc->lists_services()))
+        touch(watch::service(alloc->namespace_, service.name));
     }
     note_serving({alloc, model::serving_of(*alloc, before), model::serving_of(*alloc, after)});
     return true;

@@ -129,8 +129,10 @@ Outcome read_services(const Call& call, state::Touched listed, state::Touched se
     for (const model::ServiceInstance& instance : alloc->services) {
       if (instance.deleted || (!name.empty() && instance.name != name)) continue;
       std::optional<Fallback> fallback = instance.last_resort ? Fallback::in_doubt : Fallback::none;
+      const auto node = state.node(alloc->node_id);
+      // The datacenter is the node's, which may be purged and register again before the scheduler has run.
+      if (alloc->lists_services()) index = std::max(index, node ? node->create_index : state.table_index(Table::nodes));
       if (*only_serving || model::is_only_serving(*alloc, instance)) {
-        const auto node = state.node(alloc->node_id);
         fallback =
             *only_serving ? in_serving_list(call, *alloc, instance, node.get()) : in_plain_list(instance, node.get());
         if (alloc->lists_services() || fallback)

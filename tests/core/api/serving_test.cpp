@@ -254,6 +254,13 @@ TEST_F(ServingApi, OnlyQueriesThatAskForServingWake) {
   EXPECT_TRUE(ends_wait("/v1/service/api?serving=true", state::DeregisterNodes{.node_ids = {view.own_node->id}}));
 }
 
+TEST_F(ServingApi, AQueryWakesWhenAPurgeTakesItsDatacenterAway) {
+  const std::string plain = "/v1/service/api?serving=false";
+  EXPECT_TRUE(ends_wait(plain, state::DeregisterNodes{.node_ids = {view.own_node->id}}));
+  EXPECT_EQ(read(plain).at(0).at("Datacenter"), "");
+  EXPECT_TRUE(ends_wait(plain, state::RegisterNode{*view.own_node, {}, now.wall, {}}));
+}
+
 TEST_F(ServingApi, AllocationsShowItOnRequest) {
   apply(check_fails(1));
   for (const std::string& route :
