@@ -76,6 +76,8 @@ std::vector<report::ProofLine> chain_to_failure(const Scenario& scenario, const 
     if (line.at >= from && !of_cause.contains(number) && usual.extract(line.text).empty())
       out.push_back({line.at - TrueTime{}, line.text});
   }
+  // Some rules judge after the run has ended.
+  std::erase_if(out, [&](const report::ProofLine& line) { return line.at > failure.at - TrueTime{}; });
   out.push_back({failure.at - TrueTime{}, fmt::format("{} fails: {}", failure.invariant, failure.what)});
   std::ranges::stable_sort(out, {}, &report::ProofLine::at);
   shorten_chain(out);
