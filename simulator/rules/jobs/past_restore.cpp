@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/model/stop_reason.hpp"
+#include "core/state/arrivals.hpp"
 #include "simulator/rules/jobs/promise.hpp"
 
 namespace simulator::promises {
@@ -29,13 +30,22 @@ void Past::restart(WallTime now, const State& replaced, const State& restored) {
     return restored.latest_deployment(one.namespace_, one.job_id) != nullptr ||
            restored.job_version(one.namespace_, one.job_id, one.job_version) == nullptr;
   });
+  bool is_import = false;
   restored.nodes("", [&](const Ref<model::Node>& node) {
+    is_import = is_import || core::state::is_awaited(*node);
     if (node->status != model::NodeStatus::ready)
       silent_since_[node->id] = WallTime{0} + std::chrono::seconds(node->status_updated_at);
     if (node->scheduling_eligibility == model::Eligibility::ineligible)
       asked(now, "/v1/node/" + node->id + "/eligibility");
     return true;
   });
+  // An import catches up, because the old cluster is paused and runs nothing that it launches after the snapshot.
+  for (const Group& group : is_import ? groups_in(replaced) : std::vector<Group>()) {
+    if (group.job == nullptr) continue;
+    const auto last = restored.periodic_launch(group.job->namespace_, group.job->parent_id);
+    if (last == nullptr || last->modify_index < group.job->create_index)
+      launched_.erase({group.job->namespace_, group.job->id});
+  }
   for (const Group& group : groups_in(restored)) {
     if (group.job != nullptr && !group.job->parent_id.empty()) launched_.emplace(group.job->namespace_, group.job->id);
     if (group.is_wanted() || has_returned_to_line(restored, group)) infer_endings(restored, group);
