@@ -64,9 +64,18 @@ bool repeats_poststop(const model::Allocation& alloc, const model::TaskGroup& gr
          });
 }
 
-// An instance that serves goes on reporting events, such as errors of Vault, and none of them is progress.
+// An instance that serves goes on reporting events, such as errors of Vault, and one that has ended is reported again
+// whenever its client starts. Neither is progress.
 std::int64_t last_progress_of(const model::Allocation& alloc) {
   if (repeats_wait(alloc)) return alloc.create_time;
+  if (alloc.client_terminal()) {
+    WallTime ended;
+    for (const auto& [name, task] : alloc.task_states) {
+      if (!task.finished_at.is_set()) return alloc.modify_time;
+      ended = std::max(ended, task.finished_at);
+    }
+    if (ended.is_set()) return std::min(ended.unix_ns, alloc.modify_time);
+  }
   if (!alloc.serves() || model::serving_if_reachable(alloc) != model::Serving::serving) return alloc.modify_time;
   WallTime out{alloc.create_time};
   for (const auto& [name, task] : alloc.task_states) out = std::max(out, task.started_at);

@@ -352,6 +352,24 @@ TEST_F(Overview, ANewReasonForTheSameWaitIsNoProgress) {
   EXPECT_EQ(health().at_pointer("/Problems/0/Kind"), "stalled");
 }
 
+// A client reports its ended allocations again whenever it starts.
+TEST_F(Overview, ARepeatedReportOfAnEndedAllocationIsNoProgress) {
+  fill();
+  register_app();
+  model::TaskState stopped;
+  stopped.state = model::TaskRunState::dead;
+  stopped.finished_at = now.wall;
+  const model::Allocation ended = *view.held.alloc(place(model::ClientStatus::complete, stopped));
+  model::TaskState waiting;
+  waiting.events = {event_of("Vault", "Vault is sealed")};
+  place(model::ClientStatus::pending, waiting, ended.id);
+  now.wall = now.wall + 59s;
+  ASSERT_EQ(apply(state::UpdateAllocsFromClient{{ended}, {}, now.wall}).error, "");
+  now.wall = now.wall + 1s;
+  ASSERT_EQ(health().at("Problems").as_array().size(), 1U);
+  EXPECT_EQ(health().at_pointer("/Problems/0/Kind"), "stalled");
+}
+
 TEST_F(Overview, ADrainThatTheJobForbidsIsAProblemHoweverManyInstancesAreSteady) {
   fill();
   const Answer answer = write("PUT", "/v1/jobs", R"({"Job": {"ID": "app", "TaskGroups": [{"Name": "g", "Count": 20,
