@@ -136,6 +136,7 @@ TEST(Search, WhatWasFoundHolds) {
         Found{"group-collected-while-unplaced", "removed: gen-3.a[0] (9e02ca8c)"},
         Found{"refilled-from-nothing", "gen-1.a[1] (32e78932) on client-3, version 0: run, running"},
         Found{"launched-during-import", "1m50.341s  job gen-1/periodic-1767225710 is launched"},
+        Found{"watch-outlives-identity", "job db: 1 allocation placed (1 replacement), 1 allocation stopped"},
         Found{"sysbatch-on-late-node", "10.778s  the client has registered"}}) {
     const auto input = commands::read_replay_input(tests::source_dir() + "/tests/simulator/found/" + name + ".replay");
     ASSERT_TRUE(input.has_value()) << input.error();

@@ -23,6 +23,11 @@ boost::json::value dns_reply_json(const wire::rpc::Body& body) {
   return describe::parse_or_null(reply->body.data);
 }
 
+bool is_dns_read_refused(const wire::rpc::Body& body) {
+  const auto* const reply = base::get_if<wire::rpc::ApiReply>(&body);
+  return reply != nullptr && reply->status == 403;
+}
+
 }  // namespace
 
 void DnsReads::get(Turn& turn, const std::string& path, const std::string& namespace_, std::uint64_t index, Then then) {
@@ -42,8 +47,12 @@ void DnsReads::get(Turn& turn, const std::string& path, const std::string& names
   const parts::Ticket ticket =
       link_.send(turn, calls_, std::move(request),
                  {"a server to list services for DNS", dns_read_timeout + (index == 0 ? Duration{} : wait)},
-                 [this, id](Turn& next, const wire::rpc::Body& body) {
-                   open_.extract(id).mapped().then(next, result_of(next, body));
+                 [=, this, sent_token = token_](Turn& next, const wire::rpc::Body& body) {
+                   Then resume = std::move(open_.extract(id).mapped().then);
+                   // A blocking query can outlive the allocation whose identity it was sent with.
+                   if (is_dns_read_refused(body) && sent_token != token_ && is_ready())
+                     return get(next, path, namespace_, index, wait, std::move(resume));
+                   resume(next, result_of(next, body));
                  });
   open_.emplace(id, Open{ticket, link_.current(), std::move(then)});
 }
@@ -56,7 +65,7 @@ std::optional<DnsReads::Result> DnsReads::result_of(Turn& turn, const wire::rpc:
       std::from_chars(index->second.data(), index->second.data() + index->second.size(), out.index);
     return out;
   }
-  if (reply != nullptr && reply->status == 403 && settings_.acl_enabled) {
+  if (is_dns_read_refused(body) && settings_.acl_enabled) {
     // An identity ends with its allocation. The delay lets the other reads that used it fail first.
     if (!signing_.has_open()) sign_at_ = std::min(sign_at_, turn.now.instant + 100ms);
   } else if (warn_at_ <= turn.now.instant) {
