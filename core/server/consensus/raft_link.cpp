@@ -72,7 +72,7 @@ bool RaftLink::may_deliver(Turn& turn, const wire::rpc::RaftCarried& carried) {
   if (moved_voter_.admits(replica_.peers(), replica_.id(), {raft.log().last_term(), raft.last_index()}, carried.from,
                           carried.message))
     return true;
-  if (withheld_.add(turn.now.instant))
+  if (!std::exchange(has_withheld_votes_, true))
     turn.log(world::LogLevel::warn, "nomad.raft",
              "withholding votes: this server has moved, and votes once a leader or every other voter has checked its "
              "log. If a voter is gone for good, run `nomad cluster recover` on the server with the newest state",

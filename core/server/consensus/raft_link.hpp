@@ -43,7 +43,7 @@ class RaftLink {
   Dropped misdirected_;
   Dropped of_other_cluster_;
   MovedVoter moved_voter_;
-  Dropped withheld_;
+  bool has_withheld_votes_ = false;
 };
 
 }  // namespace core::server
