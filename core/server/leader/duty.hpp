@@ -71,6 +71,8 @@ class Leader {
   virtual NodeCredentials& credentials() = 0;
   /// Whether all servers in the region support `level`. Data that needs the level may be written only then.
   virtual bool knows(std::uint32_t level) const = 0;
+  /// The same, leaving out the servers that gossip has not shown since this one started. It must not decide a write.
+  virtual bool probably_knows(std::uint32_t level) const { return knows(level); }
   /// The RPC addresses of the region's servers that are alive.
   virtual std::vector<std::string> server_addresses() const = 0;
   virtual void propose(Now now, state::Command command, Proposal proposal, Effects& effects) = 0;

@@ -82,6 +82,13 @@ void LeaderRole::establish(Turn& turn) {
   follows_restart_ = false;
 }
 
+bool LeaderRole::probably_knows(std::uint32_t level) const {
+  if (knows(level)) return true;
+  for (const auto& [id, server] : pool_->region_servers())
+    if (server.level < level && (server.alive() || replica_.peers().contains(id))) return false;
+  return known_level(config_.level) >= level;
+}
+
 bool LeaderRole::share_heartbeat_settings() const {
   std::set<std::string_view> settings;
   for (const auto& [id, server] : pool_->region_servers()) settings.insert(server.heartbeats);

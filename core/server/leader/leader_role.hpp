@@ -53,6 +53,7 @@ class LeaderRole : public Leader {
   Chances& chances() override { return chances_; }
   NodeCredentials& credentials() override { return credentials_; }
   bool knows(std::uint32_t level) const override { return replica_->level() >= level; }
+  bool probably_knows(std::uint32_t level) const override;
   std::vector<std::string> server_addresses() const override { return cluster_.server_addresses(); }
   void propose(Now now, state::Command command, Proposal proposal, Effects& effects) override;
   bool is_taking_instances() const override;

@@ -117,8 +117,9 @@ Nodes::Nodes(Leader& leader)
 void Nodes::begin(Now now, Effects&) {
   const std::optional<Duration> time_without_leader = leader_.time_without_leader();
   heartbeats_.plan_failover(leader_.state().node_count(), time_without_leader);
-  // A leader of an earlier release has asked for no quick heartbeats.
-  const bool were_quick = leader_.knows(level_of_quick_heartbeats);
+  // A leader of an earlier release has asked for no quick heartbeats. A server that stays off after a power cut cannot
+  // tell its release, and its own node is the one that must be unlisted.
+  const bool were_quick = leader_.probably_knows(level_of_quick_heartbeats);
   const bool follows_restart = leader_.follows_restart();
   all_due_at_ = now.instant + heartbeats_.longest_ttl(leader_.state().node_count()) + time_to_find_leader;
   leader_.state().nodes("", [&](const state::Ref<model::Node>& node) {
