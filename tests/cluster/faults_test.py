@@ -189,6 +189,8 @@ class FaultsTest(hosts.HostsTest):
                 hit = cluster.machines if is_blackout else fault.victims
                 cluster.wait_for_heartbeats(hit, first.healed)
                 self.website.wait_for_counts()
+                if fault.kind.fault is faults.new_address:  # a task that is being replaced for it still counts as running
+                    self.visits.wait_until_served()
                 self.causes.add(hit, fault.began, time.time())
         self.visits.wait_until_served()
         if had_earlier_release or any(fault.kind.ends_tasks_after < NEVER for fault in together):
