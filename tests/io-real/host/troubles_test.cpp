@@ -85,7 +85,13 @@ TEST_F(TroubledHost, AnIsolatedTasksLogIsWrittenByAThreadToo) {
   const TaskKey key = agent.wait_for<TaskStarted>().key;
   while (log("web.stdout.0").empty()) std::this_thread::yield();
   const auto record = read_record(record_path(sandbox.config().state_dir, key));
-  EXPECT_EQ(paths_in("/proc/" + std::to_string(record.value().value().supervisor.pid) + "/task").size(), 2U);
+  std::size_t threads = paths_in("/proc/" + std::to_string(record.value().value().supervisor.pid) + "/task").size();
+#ifdef __has_feature
+#if __has_feature(thread_sanitizer)
+  --threads;  // the sanitizer's own
+#endif
+#endif
+  EXPECT_EQ(threads, 2U);
 }
 
 TEST(Lanes, GoOnBesideLanesThatAreStuckAndKeepTheirOrder) {
