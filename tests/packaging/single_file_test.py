@@ -27,7 +27,7 @@ from support import NOMAD, ROOT, SIMULATOR, wait_until  # noqa: E402
 
 WORK = pathlib.Path(tempfile.mkdtemp(prefix="nomad-single-file-"))
 atexit.register(shutil.rmtree, WORK)
-MAX_BYTES = {"nomad": 28_000_000, "nomad-sim": 34_000_000}
+MAX_BYTES = {"nomad": 29_000_000, "nomad-sim": 35_000_000}  # the budgets of docs/internals/performance.md
 OLDEST_GLIBC = 34  # minor version: glibc 2.34
 GLIBC_FILES = {"libc.so.6", "libm.so.6", "libresolv.so.2", "ld-linux-x86-64.so.2", "ld-linux-aarch64.so.1"}
 ARM64_GLIBC = "/usr/aarch64-linux-gnu"  # installed with the cross-compiler
