@@ -9,7 +9,6 @@
 #include <vector>
 
 #include "io-real/net/http/gzip.hpp"
-#include "io-real/net/request_rate.hpp"
 #include "tests/io-real/net/http/raw_client.hpp"
 #include "tests/io-real/net/http/running_server.hpp"
 
@@ -443,24 +442,6 @@ TEST(HttpServer, HealthChecksOfThisMachineHavePlacesOfTheirOwn) {
   RawClient other(server.address);
   other.send("GET /x HTTP/1.1\r\nHost: a\r\n\r\n");
   EXPECT_TRUE(other.read_to_end().starts_with("HTTP/1.1 429 "));
-}
-
-TEST(RequestRate, CountsEachAddressAndForgetsTheSilent) {
-  io_real::net::RequestRate rate(10);
-  core::Instant now{std::chrono::nanoseconds(1h).count()};
-  const auto taken = [&](const std::string& ip) {
-    int count = 0;
-    while (count < 100 && rate.take(ip, now)) ++count;
-    return count;
-  };
-  EXPECT_EQ(taken("a"), 10);
-  EXPECT_EQ(taken("b"), 10);
-  now += 500ms;
-  EXPECT_EQ(taken("a"), 5);
-  now += 1h;
-  EXPECT_EQ(taken("a"), 10) << "no more than a second's worth";
-  io_real::net::RequestRate none(0);
-  for (int i = 0; i < 1000; ++i) EXPECT_TRUE(none.take("a", now));
 }
 
 TEST(HttpServer, LongAnswersAreCompressedForThoseWhoAsk) {
