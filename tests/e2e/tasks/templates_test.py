@@ -92,7 +92,8 @@ class TemplatesTest(support.TestCase):
 
         alloc, process = begun["signal"]
         wait_until(lambda: "hangup with the second" in agent.logs(alloc), "it gets the signal when the file is there")
-        self.assertIn("Signaling: Task being sent signal SIGHUP: Template re-rendered", self.events(agent, alloc))
+        signalled = "Signaling: Task being sent signal SIGHUP: Template re-rendered"
+        wait_until(lambda: signalled in self.events(agent, alloc), "the servers have the event")
 
         alloc, process = begun["script"]
         wait_until(lambda: self.text(agent, alloc, "reloaded") == "the second", "the script has run once")
