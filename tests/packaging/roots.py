@@ -56,7 +56,9 @@ def add_toolchain(root: pathlib.Path) -> None:
     for prefix in prefixes:
         if prefix in map(pathlib.Path, ("/", "/usr", "/usr/local")):
             raise RuntimeError(f"GCC, CMake or Python is installed in {prefix}, and cannot be copied alone")
-        subprocess.run(["cp", "--archive", "--parents", prefix, root], check=True)
+        parent = root / prefix.parent.relative_to("/")
+        parent.mkdir(parents=True, exist_ok=True)
+        subprocess.run(["cp", "--archive", prefix, parent], check=True)
     for name, program in programs.items():
         if any(program.is_relative_to(prefix) for prefix in prefixes):
             (root / "usr/local/bin" / name).symlink_to(program)
