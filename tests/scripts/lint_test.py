@@ -24,6 +24,8 @@ class LintTest(checkout.TestCase):
         super().setUp()
         self.copy("scripts/lint")
         self.write("scripts/tidy.py", TIDY)
+        self.program("build/bin/shellcheck", "")  # scripts/test does not install it
+        self.environment["PATH"] = f"{self.root}/build/bin:{self.environment['PATH']}"
         self.write("old.cpp", "wrong, and from the first release\n")
         self.write(".clang-tidy", "")
         first_release = self.commit()
