@@ -69,12 +69,14 @@ bool repeats_poststop(const model::Allocation& alloc, const model::TaskGroup& gr
 std::int64_t last_progress_of(const model::Allocation& alloc) {
   if (repeats_wait(alloc)) return alloc.create_time;
   if (alloc.client_terminal()) {
+    // A lost allocation has no time for its end. The placement of its replacement counts instead.
+    const std::int64_t otherwise = alloc.next_allocation.empty() ? alloc.modify_time : alloc.create_time;
     WallTime ended;
     for (const auto& [name, task] : alloc.task_states) {
-      if (!task.finished_at.is_set()) return alloc.modify_time;
+      if (!task.finished_at.is_set()) return otherwise;
       ended = std::max(ended, task.finished_at);
     }
-    if (ended.is_set()) return std::min(ended.unix_ns, alloc.modify_time);
+    return ended.is_set() ? std::min(ended.unix_ns, alloc.modify_time) : otherwise;
   }
   if (!alloc.serves() || model::serving_if_reachable(alloc) != model::Serving::serving) return alloc.modify_time;
   WallTime out{alloc.create_time};

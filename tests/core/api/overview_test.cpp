@@ -356,15 +356,16 @@ TEST_F(Overview, ANewReasonForTheSameWaitIsNoProgress) {
 TEST_F(Overview, ARepeatedReportOfAnEndedAllocationIsNoProgress) {
   fill();
   register_app();
+  const model::Allocation lost = *view.held.alloc(place(model::ClientStatus::lost, {}));
   model::TaskState stopped;
   stopped.state = model::TaskRunState::dead;
   stopped.finished_at = now.wall;
-  const model::Allocation ended = *view.held.alloc(place(model::ClientStatus::complete, stopped));
+  const model::Allocation ended = *view.held.alloc(place(model::ClientStatus::complete, stopped, lost.id));
   model::TaskState waiting;
   waiting.events = {event_of("Vault", "Vault is sealed")};
   place(model::ClientStatus::pending, waiting, ended.id);
   now.wall = now.wall + 59s;
-  ASSERT_EQ(apply(state::UpdateAllocsFromClient{{ended}, {}, now.wall}).error, "");
+  ASSERT_EQ(apply(state::UpdateAllocsFromClient{{lost, ended}, {}, now.wall}).error, "");
   now.wall = now.wall + 1s;
   ASSERT_EQ(health().at("Problems").as_array().size(), 1U);
   EXPECT_EQ(health().at_pointer("/Problems/0/Kind"), "stalled");
