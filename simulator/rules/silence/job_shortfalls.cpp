@@ -68,7 +68,7 @@ class JobLook {
     out_.jobs = names_of_job(state_, job_);
     out_.milestones.push_back(fmt::format("version {}", job_.job_modify_index));
     if (gate != nullptr) note_wait(*gate);
-    if (instances_.empty() && waits_with_slot()) allow_time_in_line();
+    if (std::ranges::all_of(instances_, &Instance::works) && waits_with_slot()) allow_time_in_line();
     for (const Instance& one : instances_) note_progress(one);
     return std::move(out_);
   }

@@ -42,6 +42,16 @@ std::map<NodeId, Membership> memberships_in(const RegionSight& region) {
   return out;
 }
 
+// To the servers, a copy of a machine's disk with the same machine ID is that machine at a new address.
+bool runs_on_copy(const RegionSight& region, NodeId machine, const core::model::Node& node) {
+  const io_sim::World& world = region.cluster.world();
+  const auto address = core::Address::parse(node.http_addr);
+  const auto other = address ? world.node_at(*address) : std::nullopt;
+  if (!other || *other == machine || !world.is_up(*other) || !is_reachable(region.cluster, *other)) return false;
+  const auto* const agent = region.cluster.agent(*other);
+  return agent != nullptr && agent->client() != nullptr && agent->client()->node().id == node.id;
+}
+
 std::string_view absence_of(const RegionSight& region, NodeId machine, const Membership& known) {
   const Cluster& cluster = region.cluster;
   const io_sim::World& world = cluster.world();
@@ -78,6 +88,8 @@ std::vector<Shortfall> shortfalls_of_machines(const RegionSight& region) {
       one.waived = "the node is ineligible";
     if (!known.is_peer && known.node != nullptr && core::state::is_awaited(*known.node))
       one.waived = "the node is still in the cluster whose state was imported";
+    if (!known.is_peer && known.node != nullptr && runs_on_copy(region, machine, *known.node))
+      one.waived = "a copy of the machine runs as its node";
   }
   return out;
 }
