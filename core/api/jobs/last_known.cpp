@@ -68,4 +68,25 @@ bool is_last_known(const state::State& state, const model::Allocation& alloc, co
          (model::stop_reason(*last) == model::StopReason::node_lost && last->job->version == job->version);
 }
 
+std::uint64_t watch_last_known(const state::State& state, const model::Allocation& alloc,
+                               std::vector<state::Touched>& rows) {
+  std::uint64_t index = 0;
+  const auto note = [&](const auto* row, state::Touched key) {
+    index = std::max(index, row != nullptr ? row->modify_index : state.table_index(key.table));
+    rows.push_back(std::move(key));
+  };
+  const auto node = state.node(alloc.node_id);
+  note(&alloc, state::watch::alloc(alloc.id));
+  note(node.get(), state::watch::node(alloc.node_id));
+  if (node == nullptr || !may_run_unheard(alloc, *node)) return index;
+  note(state.job(alloc.namespace_, alloc.job_id).get(), state::watch::job(alloc.namespace_, alloc.job_id));
+  const model::Allocation* last = &alloc;
+  for (int hops = 0; hops <= max_unserved_replacements && last != nullptr && !last->next_allocation.empty(); ++hops) {
+    const std::string& id = last->next_allocation;
+    last = state.alloc(id).get();
+    note(last, state::watch::alloc(id));
+  }
+  return index;
+}
+
 }  // namespace core::api

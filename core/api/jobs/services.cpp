@@ -120,6 +120,7 @@ Outcome read_services(const Call& call, state::Touched listed, state::Touched se
   const auto only_serving = call.query.boolean("serving", call.query.has("serving"));
   if (!only_serving)
     return failure(400, fmt::format(R"(Failed to parse value of "serving" ("{}") as a bool)", only_serving.error()));
+  std::vector<state::Touched> on;
   const state::State& state = call.state();
   // The index never decreases: an allocation that leaves the catalog raises the index of the services.
   std::uint64_t index = state.table_index(Table::services);
@@ -139,6 +140,9 @@ Outcome read_services(const Call& call, state::Touched listed, state::Touched se
           index = std::max({index, *only_serving ? alloc->modify_index : 0,
                             node ? node->modify_index : state.table_index(Table::nodes)});
       }
+      // Only this part of the index can fall, when the allocation ends. Any later change has a higher index again.
+      if (*only_serving && wants_last_known(call) && (!alloc->lists_services() || !model::is_reachable(node.get())))
+        index = std::max(index, watch_last_known(state, *alloc, on));
       if (fallback) found.push_back({alloc, &instance, *fallback});
     }
     return !*only_serving || alloc->services.empty() || spend_on_row(call.budget);
@@ -147,7 +151,7 @@ Outcome read_services(const Call& call, state::Touched listed, state::Touched se
     drop_needless_fallbacks(found, wants_short_name(call));
     return make(found);
   };
-  std::vector<state::Touched> on{std::move(listed)};
+  on.push_back(std::move(listed));
   if (owner) {
     index = std::max(index, owner->index);
     on.push_back(std::move(owner->row));

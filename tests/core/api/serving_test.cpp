@@ -240,6 +240,25 @@ TEST_F(ServingApiOnTwoNodes, TheLastKnownInstanceEndsWhenItsNodeReturnsOrItsJobC
   EXPECT_EQ(ids(for_dns), "");
 }
 
+TEST_F(ServingApiOnTwoNodes, AQueryForTheLastKnownInstanceWakesForItsJobNodeAndReplacement) {
+  model::Allocation next = allocs[1];
+  next.id.back() = '3';
+  next.previous_allocation = allocs[0].id;
+  next.client_status = model::ClientStatus::pending;
+  next.task_states.clear();
+  next.services.clear();
+  others_fail();
+  lose({next});
+  EXPECT_TRUE(ends_wait(for_dns, node_becomes(model::NodeStatus::ready)));
+  EXPECT_TRUE(ends_wait(for_dns, node_becomes(model::NodeStatus::down)));
+  ASSERT_EQ(ids(for_dns), "0");
+  next.client_status = model::ClientStatus::failed;
+  next.task_states = allocs[1].task_states;
+  EXPECT_TRUE(ends_wait(for_dns, state::UpdateAllocsFromClient{{next}, {}, now.wall}));
+  EXPECT_EQ(ids(for_dns), "");
+  EXPECT_TRUE(ends_wait(for_dns, state::DeregisterJob{.namespace_ = "default", .job_id = "app"}));
+}
+
 TEST_F(ServingApi, OnlyQueriesThatAskForServingWake) {
   for (const std::string route : {"/v1/service/api", "/v1/services", "/v1/job/app/services"})
     for (const bool asks : {false, true}) {
