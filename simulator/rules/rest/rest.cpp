@@ -77,7 +77,8 @@ void Rest::follow(const LeaderAtWork& leader) {
   const bool is_new = std::exchange(term_, leader.term) != leader.term;
   const bool level_changed = std::exchange(level_, leader.level) != leader.level;
   if (is_new) not_before_ = idle_at_ = now;
-  const bool has_jumped = std::chrono::abs((leader.now.wall - before.wall) - (now - before.instant)) > clock_jump;
+  const bool has_jumped =
+      !is_new && std::chrono::abs((leader.now.wall - before.wall) - (now - before.instant)) > clock_jump;
   if (excused("the clock has jumped", is_new && std::chrono::abs(leader.clock_shift) > clock_jump))
     not_before_ = now + core::server::longest_wait + patience;
   if (!is_new &&
