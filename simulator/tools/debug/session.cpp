@@ -17,6 +17,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/base/check.hpp"
+#include "core/base/text.hpp"
 #include "core/describe/text.hpp"
 #include "simulator/report/story.hpp"
 #include "simulator/rules/table.hpp"
@@ -29,6 +30,7 @@ namespace {
 
 constexpr std::size_t most_moments = 64;  // processes
 constexpr std::uint64_t most_futures = 10'000;
+constexpr const char* process_exited = "the simulation process has exited";
 
 Session::Outcome wrong(std::string text) { return {std::move(text), true, false}; }
 
@@ -117,17 +119,18 @@ std::string Session::where() const {
 }
 
 Frame Session::ask(const Channel& to, const std::string& request) {
-  Frame lost;
-  lost.over = true;
-  lost.text = "the simulation process has exited";
-  if (!to.send({Frame::Kind::request, false, false, 0, 0, request})) return lost;
-  for (;;) {
+  for (const bool is_sent = to.send({Frame::Kind::request, false, false, 0, 0, request}); is_sent;) {
     Channel passed;
     auto frame = to.receive(&passed);
-    if (!frame) return lost;
+    if (!frame) break;
     if (frame->kind == Frame::Kind::answer) return *frame;
     keep({frame->event, frame->time_ns, std::move(passed)});
   }
+  if (&to == &here_) here_has_exited_ = true;
+  Frame lost;
+  lost.over = true;
+  lost.text = process_exited;
+  return lost;
 }
 
 Channel Session::wake(const Channel& moment) {
@@ -224,6 +227,7 @@ Session::Outcome Session::diff(const Words& words) {
     const Outcome gone = i + 2 < words.size() ? go_to({"goto", words[i + 2]}) : go_to_event(here);
     if (gone.wrong) return gone;
     const std::string text = ask(here_, "state " + words[1] + " whole").text;
+    if (here_has_exited_) return {};
     if (text.empty()) return no_node(words[1]);
     states[i] = boost::json::parse(text);
     places[i] = where();
@@ -260,16 +264,7 @@ Session::Outcome Session::set_breakpoint(const Words& words) {
   return {breakpoints()};
 }
 
-Session::Words Session::node_names() {
-  Words out;
-  const std::string names = ask(here_, "names").text;
-  for (std::size_t from = 0; from < names.size();) {
-    const std::size_t end = names.find('\n', from);
-    out.push_back(names.substr(from, end - from));
-    from = end + 1;
-  }
-  return out;
-}
+Session::Words Session::node_names() { return core::base::split<std::string>(ask(here_, "names").text, "\n"); }
 
 std::string Session::breakpoints() const {
   std::string out;
@@ -304,7 +299,7 @@ Session::Outcome Session::fork(const Words& words) {
     ask(future, "detach");
     ask(future, fmt::format("branch {}", *seed + i));
     const Frame end = ask(future, encode(Run{}));
-    if (end.fell)
+    if (end.fell || end.text == process_exited)
       fallen[first_fallen(end.text)].push_back(*seed + i);
     else
       ++held;
@@ -372,6 +367,14 @@ Session::Outcome Session::messages(const Words& words) {
 Session::Outcome Session::carry_out(const std::string& line) {
   const Words words = debug::words(line);
   if (words.empty()) return {};
+  here_has_exited_ = false;
+  Outcome outcome = dispatch(words);
+  if (!here_has_exited_) return outcome;
+  begin_from(0);
+  return wrong(fmt::format("{}; the debugger is back at {}", process_exited, where()));
+}
+
+Session::Outcome Session::dispatch(const Words& words) {
   const std::string& verb = words[0];
   const auto count = words.size() > 1 ? number(words[1]) : 1;
   if (verb == "quit" || verb == "q" || verb == "exit") return {"", false, true};

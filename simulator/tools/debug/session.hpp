@@ -59,6 +59,7 @@ class Session {
   };
   using Words = std::vector<std::string>;
 
+  Outcome dispatch(const Words& words);
   Outcome run(Run run);
   Outcome go_to_event(std::uint64_t event);
   Outcome go_to_time(std::int64_t ns);
@@ -83,6 +84,7 @@ class Session {
 
   std::vector<Moment> moments_;  // in the order of time; the first is the beginning
   Channel here_;
+  bool here_has_exited_ = false;  // during this command
   Frame at_;
   std::int64_t time_ns_ = 0;
   std::optional<std::string> set_requests_;  // tells a checkpoint of the writes that were made after it was taken

@@ -1,4 +1,5 @@
 // The debugger, driven by script as its users may.
+#include <csignal>
 #include <filesystem>
 #include <fstream>
 #include <string>
@@ -9,6 +10,7 @@
 #include "simulator/tools/debug/channel.hpp"
 #include "simulator/tools/debug/node_state.hpp"
 #include "simulator/tools/debug/request.hpp"
+#include "simulator/tools/debug/session.hpp"
 #include "tests/simulator/program.hpp"
 #include "tests/support/paths.hpp"
 
@@ -48,6 +50,17 @@ TEST(Debugger, ComesBackToTheSameState) {
   EXPECT_EQ(out.after("print server-1 json", 3), there);
   EXPECT_EQ(out.after("print server-1 json", 4), there);
   EXPECT_TRUE(out.has("#900 at ")) << out.text;
+}
+
+TEST(Debugger, SaysThatItsProcessHasExited) {
+  Session session([](Channel) {});
+  const std::string branches = session.carry_out("fork 2").text;
+  EXPECT_TRUE(branches.contains("0 held") && branches.contains("has exited  (branch 1, 2)")) << branches;
+  for (const char* command : {"print server-1", "nodes", "step", "why", "diff server-1 5", "messages 5 server-1"}) {
+    const Session::Outcome outcome = session.carry_out(command);
+    EXPECT_TRUE(outcome.wrong && outcome.text.contains("has exited")) << command << ": " << outcome.text;
+  }
+  std::signal(SIGCHLD, SIG_DFL);  // the other tests wait for their processes
 }
 
 // One read of a stream may have many messages, each an event of its own: none is passed over, and none is come back to
