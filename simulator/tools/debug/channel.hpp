@@ -14,7 +14,8 @@ struct Frame {
   enum class Kind : std::uint8_t {
     request,
     answer,
-    moment  // a process that keeps this instant was made: its channel comes with the frame
+    moment,  // a process that keeps this instant was made: its channel comes with the frame
+    exited   // never sent: it stands for the answer of a process that has exited
   };
   Kind kind = Kind::request;
   bool over = false;         // the run has come to its end

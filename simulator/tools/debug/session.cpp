@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <utility>
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -119,23 +120,20 @@ std::string Session::where() const {
 }
 
 Frame Session::ask(const Channel& to, const std::string& request) {
-  for (const bool is_sent = to.send({Frame::Kind::request, false, false, 0, 0, request}); is_sent;) {
+  if (to.send({.text = request})) {
     Channel passed;
-    auto frame = to.receive(&passed);
-    if (!frame) break;
-    if (frame->kind == Frame::Kind::answer) return *frame;
-    keep({frame->event, frame->time_ns, std::move(passed)});
+    while (const auto frame = to.receive(&passed)) {
+      if (frame->kind == Frame::Kind::answer) return *frame;
+      keep({frame->event, frame->time_ns, std::exchange(passed, {})});
+    }
   }
   if (&to == &here_) here_has_exited_ = true;
-  Frame lost;
-  lost.over = true;
-  lost.text = process_exited;
-  return lost;
+  return {.kind = Frame::Kind::exited, .over = true, .text = process_exited};
 }
 
 Channel Session::wake(const Channel& moment) {
   Channel passed;
-  if (moment.send({Frame::Kind::request, false, false, 0, 0, "wake"})) moment.receive(&passed);
+  if (moment.send({.text = "wake"})) moment.receive(&passed);
   return passed;
 }
 
@@ -299,7 +297,7 @@ Session::Outcome Session::fork(const Words& words) {
     ask(future, "detach");
     ask(future, fmt::format("branch {}", *seed + i));
     const Frame end = ask(future, encode(Run{}));
-    if (end.fell || end.text == process_exited)
+    if (end.fell || end.kind == Frame::Kind::exited)
       fallen[first_fallen(end.text)].push_back(*seed + i);
     else
       ++held;
