@@ -27,6 +27,8 @@ if SHAPE not in ("default", "production"):
 
 # Waits end as soon as what they wait for is there; this is for machines under load.
 PATIENCE = 30.0
+# A HashiCorp Nomad client that registers before its server has a keyring tries again only after 15 to 30 s.
+NODE_PATIENCE = PATIENCE + 30
 STANDSTILL = 5.0  # nothing that is looked at takes longer, unless all the machine waits
 # Below the system's ephemeral ports and the clients' dynamic ones (20000 to 32000).
 PORTS = range(10000, 19000)
@@ -323,7 +325,7 @@ plugin "raw_exec" {{
     def node_is(self, name, status):
         """Waits until the node `name` has this status, and gives it."""
         return wait_until(lambda: self.nodes()[name]["Status"] == status and self.nodes()[name],
-                          f"node {name} is {status}")
+                          f"node {name} is {status}", NODE_PATIENCE)
 
     def allocs(self, job, client_status=None):
         every = self.read(f"/v1/job/{job}/allocations?all=true")
