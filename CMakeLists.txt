@@ -62,7 +62,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-fno-sized-deallocation -ffunction-sections)
   find_program(MOLD mold)
   if(MOLD)
-    add_link_options(-fuse-ld=mold)
+    # Debian 13's mold cannot read the linker script through which GCC 16 adds libatomic, and nothing here needs that library.
+    add_link_options(-fuse-ld=mold -fno-link-libatomic)
   endif()
 else()
   # GCC 12's library sorts stably with a function that it calls deprecated itself, and Clang says so.
