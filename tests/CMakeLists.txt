@@ -38,15 +38,28 @@ function(nomad_test name folder)
   gtest_discover_tests(${name} TEST_PREFIX ${name}. DISCOVERY_TIMEOUT 60 PROPERTIES ${properties})
 endfunction()
 
-# nomad_bench(NAME): the tests of program NAME that must find known bugs, in the build that has them.
+# nomad_bench(NAME [SHARDS n]): the tests of program NAME that must find known bugs, in the build that has them.
+# With SHARDS, GoogleTest divides them among n processes, each of which is a test of its own.
 function(nomad_bench name)
   if(NOMAD_MUTANTS)
     return()  # they are among its other tests
   endif()
+  cmake_parse_arguments(arg "" "SHARDS" "" ${ARGN})
+  if(NOT arg_SHARDS)
+    set(arg_SHARDS 1)
+  endif()
   set(program ${PROJECT_SOURCE_DIR}/build/clang/bin/${name})
-  add_test(NAME ${name}.KnownBugs COMMAND sh -c
-    "[ -x ${program} ] || { echo '${program} is missing: scripts/build clang ${name}'; exit 1; }; exec ${program} --gtest_filter=*Bench.*")
-  set_tests_properties(${name}.KnownBugs PROPERTIES TIMEOUT 600 FAIL_REGULAR_EXPRESSION "PASSED  ] 0 tests")
+  math(EXPR last "${arg_SHARDS} - 1")
+  foreach(shard RANGE ${last})
+    set(test ${name}.KnownBugs)
+    if(arg_SHARDS GREATER 1)
+      set(test ${name}_${shard}.KnownBugs)
+    endif()
+    add_test(NAME ${test} COMMAND sh -c
+      "[ -x ${program} ] || { echo '${program} is missing: scripts/build clang ${name}'; exit 1; }; exec ${program} --gtest_filter=*Bench.*")
+    set_tests_properties(${test} PROPERTIES TIMEOUT 600 FAIL_REGULAR_EXPRESSION "PASSED  ] 0 tests"
+      ENVIRONMENT "GTEST_TOTAL_SHARDS=${arg_SHARDS};GTEST_SHARD_INDEX=${shard}")
+  endforeach()
 endfunction()
 
 # Each folder of tests that exists becomes a program, linked to the library it mirrors.

@@ -1,6 +1,7 @@
 // Proofs for failures of known bugs. Only a build that has the bugs runs this.
 #include <set>
 #include <string>
+#include <vector>
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -14,13 +15,27 @@
 namespace simulator::search {
 namespace {
 
-// Each bug is taken in a scenario of its own. Some bugs need no fault, and some proofs need more trials.
-[[maybe_unused]] void prove_twenty_bugs() {
-  constexpr std::size_t wanted = 20;
+// Twenty bugs are proved, in shards that run side by side. tests.cmake has the same number of shards.
+constexpr std::size_t shards = 4;
+constexpr std::size_t bugs_per_shard = 5;
+
+/// No bug and no scenario occurs twice, in one shard or in two.
+std::vector<mutants::Hunt> hunts_of(std::size_t shard) {
+  std::vector<mutants::Hunt> out;
   std::set<std::string_view> bugs;
   std::set<std::string_view> scenarios;
   for (const mutants::Hunt& one : mutants::hunts_in(mutants::Suite::scenario)) {
-    if (bugs.size() == wanted || bugs.contains(one.bug) || !scenarios.insert(one.scenario).second) continue;
+    if (bugs.contains(one.bug) || !scenarios.insert(one.scenario).second) continue;
+    if (bugs.size() % shards == shard) out.push_back(one);
+    bugs.insert(one.bug);
+  }
+  return out;
+}
+
+// Some bugs need no fault, and some proofs need more trials. Those do not count.
+[[maybe_unused]] void prove_bugs_of(std::size_t shard) {
+  std::size_t proved = 0;
+  for (const mutants::Hunt& one : hunts_of(shard)) {
     const Scenario scenario = load_scenario(scenario_path(std::string(one.scenario))).value();
     ASSERT_TRUE(mutants::switch_on(one.bug));
     const Hunted hunted = hunt({scenario}, {.first_seed = one.first_seed, .seeds = one.seeds}, [](const Hunted&) {});
@@ -30,14 +45,18 @@ namespace {
     fmt::print("{} in {}: {}", one.bug, one.scenario, report::proof_text(proof));
     if (proof.result != report::Proof::Result::proved) continue;
     check_proof(scenario, options, proof);
-    bugs.insert(one.bug);
+    if (++proved == bugs_per_shard) break;
   }
   mutants::switch_off();
-  EXPECT_EQ(bugs.size(), wanted);
+  EXPECT_EQ(proved, bugs_per_shard);
 }
 
 #ifdef NOMAD_MUTANTS
-TEST(CauseBench, TwentyKnownBugsAreProved) { prove_twenty_bugs(); }
+class CauseBench : public testing::TestWithParam<std::size_t> {};
+
+TEST_P(CauseBench, KnownBugsAreProved) { prove_bugs_of(GetParam()); }
+
+INSTANTIATE_TEST_SUITE_P(Shard, CauseBench, testing::Range(std::size_t{0}, shards));
 #endif
 
 }  // namespace
