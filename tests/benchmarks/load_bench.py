@@ -208,7 +208,8 @@ class Bench:
                               capture_output=True, text=True, check=False)
         took = time.monotonic() - began
         if verb == "restore":
-            time.sleep(10 + self.arguments.allocs / 5000)  # the servers pace the clients, which fetch all allocations again
+            # The clients fetch all allocations again: 2,000 a second from each server, or when their queries time out.
+            time.sleep(10 + min(self.arguments.allocs / 2000, 300))
         if done.returncode != 0 or self.term() != term:
             raise Failed(f"snapshot {verb}: {self.term() - term} elections. {done.stderr}")
         growth = " / ".join(f"{usage_of(one.process)[2] / size:.2f}" for one, size in zip(self.servers, before))

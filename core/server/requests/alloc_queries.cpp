@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/describe/hash.hpp"
 #include "core/server/leader/predecessors.hpp"
 #include "core/state/shortlists.hpp"
 #include "core/wire/protobuf/protobuf.hpp"
@@ -23,6 +24,15 @@ constexpr std::size_t few_allocs = 4;  // requests up to this size skip the fram
 constexpr std::size_t max_waiting_nodes = 200'000;
 // a node normally has one blocking call; calls from dead connections expire soon
 constexpr std::size_t max_waits_of_a_node = 8;
+constexpr std::size_t max_nodes_in_step = 50;  // the queries of further nodes are staggered
+
+// Clients that connect together would time out together for ever, and after a restore each timeout bypasses the pace.
+// So each node has its own phase in the period. Its first query ends early, and the next ones last nearly the whole
+// period.
+Duration staggered(Duration period, Instant now, const std::string& node_id) {
+  const std::uint64_t phase = describe::hash_of(node_id) + static_cast<std::uint64_t>(now.ns);
+  return period - Duration(phase % static_cast<std::uint64_t>(period.count()));
+}
 
 }  // namespace
 
@@ -46,12 +56,13 @@ std::optional<Failure> AllocQueries::refusal(Now, const wire::rpc::AllocsWanted&
 
 void AllocQueries::serve(Turn& turn, const Asked& asked, const wire::rpc::NodeAllocsWanted& body) {
   if (answer_allocs(turn, asked, body, body.max_wait <= Duration{})) return;
-  const Instant until = turn.now.instant + std::min<Duration>(body.max_wait, max_wait_allowed);
+  Duration wait = std::min<Duration>(body.max_wait, max_wait_allowed);
+  if (waits_.node_count() >= max_nodes_in_step) wait = staggered(wait, turn.now.instant, body.node_id);
   if (waits_.node_count() >= max_waiting_nodes)
     return turn.reply(asked, Failure{"too many nodes are waiting for allocations", FailureCode::unavailable});
   if (waits_.count_of(body.node_id) >= max_waits_of_a_node)
     return turn.reply(asked, Failure{"too many blocking calls from this node", FailureCode::unavailable});
-  waits_.add(body.node_id, {asked, until});
+  waits_.add(body.node_id, {asked, turn.now.instant + wait});
 }
 
 void AllocQueries::serve(Turn& turn, const Asked& asked, const wire::rpc::AllocsWanted& body) {
