@@ -112,14 +112,25 @@ class Server::Machine {
       calls_.deliver(turn, {event.token.value}, event);
     else if (phase_ == Phase::running)
       parts_.tell(turn, event);
-    else if (early_.size() < max_early_events)
-      early_.emplace_back(event);
+    else
+      hold(turn, event);
   }
   void dispatch(Turn& turn, const Answered& answer) { calls_.deliver(turn, {answer.call.value}, answer); }
   // The queues are drained after each part, so that no duty is woken after Raft has stepped down.
   void dispatch(Turn& turn, const world::Woken&) {
     if (phase_ == Phase::running) return parts_.wake(turn, [&] { drain(turn); });
     if (std::exchange(phase_, Phase::starting) == Phase::created) get<Startup>().begin(turn);
+  }
+
+  // A crowd of clients gets only half of the room, so that it does not displace the agent's own events. Their further
+  // calls are refused, because a client waits for minutes on a blocking query that was dropped.
+  template <class T>
+  void hold(Turn& turn, const T& event) {
+    if (early_.size() < (parts::OneOf<T, Asked, AskerLost> ? max_early_events / 2 : max_early_events)) {
+      early_.emplace_back(event);
+    } else if constexpr (std::same_as<T, Asked>) {
+      if (event.call != wire::rpc::CallId{}) turn.reply(event, no_leader());
+    }
   }
 
   void finish_turn(Turn& turn) {

@@ -1,4 +1,4 @@
-// Tests which files a server writes at startup, depending on the state of its log.
+// Tests which files a server writes at startup, and what becomes of the calls that arrive meanwhile.
 #include <gtest/gtest.h>
 
 #include "core/server/server.hpp"
@@ -46,6 +46,27 @@ TEST(Starting, MarksALogThatHasNoMarker) {
 TEST(Starting, DoesNotMarkAFirstSegmentThatWasNeverFinished) {
   EXPECT_EQ(files_written_beside(""), std::vector<std::string>{});
   EXPECT_EQ(files_written_beside(std::string(4096, '\0')), std::vector<std::string>{});
+}
+
+// A client whose blocking query is dropped learns of no allocation for five minutes.
+TEST(Starting, RefusesTheCallsThatItHasNoRoomToHold) {
+  constexpr std::uint64_t calls = 5000;
+  server::Server starting(server::Config{}, Rng(1));
+  world::Effects reads;
+  std::vector<server::Output> outputs;
+  std::vector<state::Touched> touched;
+  server::Effects effects{reads, outputs, touched};
+  starting.handle(Now{}, world::Woken{}, effects);
+  for (std::uint64_t call = 1; call <= calls; ++call)
+    starting.handle(Now{}, server::Asked{{call}, {call}, wire::rpc::NodeAllocsWanted{"node", "", 1, 5min}}, effects);
+  ASSERT_FALSE(outputs.empty());
+  EXPECT_LT(outputs.size(), calls) << "the first calls wait for the start";
+  std::uint64_t next = calls - outputs.size();
+  for (const server::Output& output : outputs) {
+    const auto& reply = core::base::get<server::Reply>(output);
+    ASSERT_EQ(reply.call.value, ++next);
+    ASSERT_EQ(core::base::get<wire::rpc::Failure>(reply.body).code, wire::rpc::FailureCode::no_leader);
+  }
 }
 
 }  // namespace
