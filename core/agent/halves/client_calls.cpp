@@ -21,6 +21,7 @@ bool ClientCalls::work(Turn& turn) {
                                                    ? credential
                                                    : model::secret_of_node(client_->node().id, credential));
   }
+  if (base::holds_alternative<wire::rpc::NodeHeartbeat>(question.body)) ping_former_servers(turn, call.to);
   const bool is_list = base::holds_alternative<wire::rpc::NodeAllocsWanted>(question.body);
   const auto* const request = base::get_if<wire::rpc::ApiForward>(&question.body);
   const bool is_read = request != nullptr && request->method == "GET";
@@ -45,6 +46,17 @@ bool ClientCalls::work(Turn& turn) {
   const wire::rpc::CallId sent = rpc_.call(turn, call.to, std::move(question), then);
   if (is_read || is_list) reads_.emplace(sent, Read{call.call, call.to});
   return true;
+}
+
+// Blocking queries stay at a server that the client has left, as after one late heartbeat. Its death must show as soon
+// as that of the current server would.
+void ClientCalls::ping_former_servers(Turn& turn, const Address& current) {
+  std::set<Address> former;
+  for (const auto& [sent, read] : reads_)
+    if (read.server != current) former.insert(read.server);
+  for (const Address& server : former)
+    rpc_.call(turn, server, {"a sign of life from the server", wire::rpc::RaftPeersWanted{}},
+              [this, server](Turn& later, RpcAnswer& answer) { note_answer(later, server, answer.body); });
 }
 
 // A server that cannot reach the leader may not know it, and would hold blocking queries for minutes on a stale state.

@@ -25,6 +25,7 @@ class ClientCalls {
     Address server;
   };
 
+  void ping_former_servers(Turn& turn, const Address& current);
   void note_answer(Turn& turn, const Address& server, const wire::rpc::Body& answer);
   void abandon_reads(Turn& turn, const Address& server, const char* reason);
 

@@ -93,6 +93,35 @@ TEST_F(HalfBroken, AKeptTaskMakesWayWhenItsJobIsRunAgain) {
   EXPECT_EQ(world().host(1).running(), 1U);
 }
 
+// One late heartbeat moves a client to the next server, while its blocking queries stay where they are.
+TEST_F(HalfBroken, AClientNoticesTheDeathOfAServerThatHasOnlyItsBlockingQueries) {
+  start(3);
+  const NodeId client = start_client("10.0.0.1", "global", add_client);
+  const auto current_server = [&] {
+    const std::string first = static_cast<const Agent*>(world().machine(client))->client()->status().servers.front();
+    return *world().node_at(*Address::parse(first));
+  };
+  run(15s);
+  const std::string job =
+      R"({"Job":{"ID":"app","TaskGroups":[{"Name":"g","Services":[{"Name":"app","Provider":"nomad"}],)"
+      R"("Tasks":[{"Name":"t","Driver":"raw_exec","Config":{"command":"/bin/app"}}]}]}})";
+  ASSERT_EQ(answer(*leader(), "PUT", "/v1/jobs", job).status, 200);
+  run(15s);
+  const NodeId former = current_server();
+  for (int pauses = 0; current_server() == former; ++pauses) {
+    ASSERT_LT(pauses, 50);
+    world().pause(former);
+    run(1400ms);
+    world().resume(former);
+    run(3300ms);
+  }
+  world().lose_power(former);
+  run(3s);
+  ASSERT_EQ(world().host(client).running(), 1U);
+  ASSERT_EQ(answer(*leader(), "DELETE", "/v1/job/app").status, 200);
+  EXPECT_TRUE(wait_for([&] { return world().host(client).running() == 0; }, 5s));
+}
+
 TEST_F(HalfBroken, ADownloadOverASlowLinkArrivesAndDelaysNoOtherCall) {
   const auto download = download_slowly(9'000'000);
   run(20s);
